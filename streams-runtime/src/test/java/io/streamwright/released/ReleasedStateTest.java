@@ -1,0 +1,158 @@
+package io.streamwright.released;
+
+import static io.streamwright.released.ReleasedTopology.INPUTS;
+import static io.streamwright.released.ReleasedTopology.KEYS;
+import static io.streamwright.released.ReleasedTopology.STREAM_OUTPUTS;
+import static io.streamwright.released.ReleasedTopology.STRING;
+import static io.streamwright.released.ReleasedTopology.TABLE_OUTPUTS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.io.Resources;
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicReader;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TopicWriter;
+import io.streamwright.runtime.StreamsApp;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Checks that this build continues from an embedded log and state directory written by a released build. Each archive
+ * holds both after the first half of the input: one from a process that closed, one from a process that was halted.
+ */
+class ReleasedStateTest {
+    private static final int STORED_RECORDS = 6_000;
+    private static final int ALL_RECORDS = 12_000;
+    private static final long FIRST_TIMESTAMP = 1_700_000_000_000L;
+
+    private static Map<String, List<String>> expected;
+
+    @BeforeAll
+    static void processAllInputWithThisBuild(@TempDir Path directory) throws InterruptedException {
+        String address = "memory:released-reference";
+        try (LogClient log = Logs.open(address, Map.of())) {
+            for (String topic : Iterables.concat(INPUTS, TABLE_OUTPUTS, STREAM_OUTPUTS)) {
+                log.topics().create(new TopicSpec(topic, 2, Map.of()));
+            }
+            writeInput(address, 0, STORED_RECORDS);
+            process(
+                    address,
+                    Map.of(
+                            StreamsConfig.STATE_DIR_CONFIG,
+                            directory.resolve("first").toString()));
+            writeInput(address, STORED_RECORDS, ALL_RECORDS);
+            process(
+                    address,
+                    Map.of(
+                            StreamsConfig.STATE_DIR_CONFIG,
+                            directory.resolve("second").toString()));
+            expected = outputs(address);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"closed", "killed"})
+    void releasedDirectory_continuesWithTheSameOutputs(String name, @TempDir Path directory) throws Exception {
+        unzip("state-662b8c2-" + name + ".zip", directory);
+        String address = "embedded:" + directory.resolve(name);
+
+        try (LogClient log = Logs.open(address, Map.of())) {
+            writeInput(address, STORED_RECORDS, ALL_RECORDS);
+            process(address, Map.of());
+
+            outputs(address)
+                    .forEach((topic, output) ->
+                            assertThat(output).as(topic).isNotEmpty().isEqualTo(expected.get(topic)));
+        }
+    }
+
+    private static void unzip(String resource, Path directory) throws IOException {
+        try (var zip = new ZipInputStream(
+                Resources.getResource(ReleasedStateTest.class, resource).openStream())) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.isDirectory()) {
+                    Files.createDirectories(directory.resolve(entry.getName()));
+                } else {
+                    Files.copy(zip, directory.resolve(entry.getName()));
+                }
+            }
+        }
+    }
+
+    /** Writes a range of the input. A record depends only on its index, and one in ten is out of order. */
+    private static void writeInput(String address, int startIndex, int endIndex) {
+        List<TopicWriter<String, String>> writers = INPUTS.stream()
+                .map(topic -> TopicWriter.open(address, topic, STRING.serializer(), STRING.serializer()))
+                .toList();
+        for (int index = startIndex; index < endIndex; index++) {
+            var random = new SplittableRandom(index);
+            long timestamp = FIRST_TIMESTAMP + index * 700L - (random.nextInt(10) == 0 ? random.nextInt(8_000) : 0);
+            TopicWriter<String, String> writer = writers.get(random.nextInt(writers.size()));
+            String key = "k" + random.nextInt(KEYS);
+            String value =
+                    Character.toString('a' + random.nextInt(26)) + Character.toString('a' + random.nextInt(5)) + index;
+            writer.write(key, value, timestamp);
+        }
+        writers.forEach(TopicWriter::close);
+    }
+
+    private static void process(String address, Map<String, String> settings) throws InterruptedException {
+        Properties config = new Properties();
+        config.putAll(settings);
+        config.setProperty(StreamsConfig.APPLICATION_ID_CONFIG, "released");
+        config.setProperty(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, address);
+        config.setProperty("statestore.cache.max.bytes", "0");
+        config.setProperty("default.key.serde", Serdes.StringSerde.class.getName());
+        config.setProperty("default.value.serde", Serdes.StringSerde.class.getName());
+        try (var app = new StreamsApp(ReleasedTopology.build(config), config)) {
+            app.start();
+            assertThat(app.awaitCaughtUp(Duration.ofMinutes(2)))
+                    .as(() -> "caught up: " + app.state() + " " + app.failure())
+                    .isTrue();
+        }
+    }
+
+    /** Returns, by topic, the last value of each key of a table and all records of a stream. */
+    private static Map<String, List<String>> outputs(String address) {
+        Map<String, List<String>> outputs = new TreeMap<>();
+        for (String topic : TABLE_OUTPUTS) {
+            Map<String, String> table = new TreeMap<>();
+            read(address, topic).forEach(record -> table.put(record.key(), record.key() + "=" + record.value()));
+            outputs.put(topic, List.copyOf(table.values()));
+        }
+        for (String topic : STREAM_OUTPUTS) {
+            outputs.put(
+                    topic,
+                    read(address, topic).stream()
+                            .map(record -> record.key() + "=" + record.value() + "@" + record.timestamp())
+                            .sorted()
+                            .toList());
+        }
+        return outputs;
+    }
+
+    private static List<ConsumerRecord<String, String>> read(String address, String topic) {
+        try (var reader = TopicReader.open(address, topic, STRING.deserializer(), STRING.deserializer())) {
+            return ImmutableList.copyOf(reader.readAll());
+        }
+    }
+}
