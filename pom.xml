@@ -315,6 +315,13 @@
     </build>
 
     <profiles>
+        <!-- Not in the default build, because it downloads Apache Flink. -->
+        <profile>
+            <id>benchmarks</id>
+            <modules>
+                <module>streams-runtime/benchmarks</module>
+            </modules>
+        </profile>
         <!-- The inner loop, with -Dquick: no Error Prone, no fatal warnings, no formatter. It has a directory of its own,
              so that a full build never takes a class that was compiled without the checks. -->
         <profile>

@@ -51,6 +51,11 @@ public final class Main {
         System.exit(ofAllJobs(Console.ofProcess()).run(List.of(args)));
     }
 
+    /** Runs a job of another module with these options, and returns the exit code. */
+    public static int launch(Job job, List<String> words) {
+        return new Main(List.of(job), Console.ofProcess()).run(job, words);
+    }
+
     /**
      * Runs a job.
      *

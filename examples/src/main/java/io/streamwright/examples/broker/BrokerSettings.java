@@ -42,9 +42,11 @@ final class BrokerSettings {
     private BrokerSettings() {}
 
     /** Writes the settings of a broker that keeps its data in a directory, and listens on the loopback interface only. */
-    static void write(Path file, Path data, int port, int controllerPort) throws IOException {
+    static void write(Path file, Path data, int port, int controllerPort, Map<String, String> overrides)
+            throws IOException {
         Properties settings = new Properties();
         settings.putAll(ALONE);
+        settings.putAll(overrides);
         settings.put("log.dirs", data.toString());
         settings.put("listeners", "PLAINTEXT://127.0.0.1:" + port + ",CONTROLLER://127.0.0.1:" + controllerPort);
         settings.put("controller.quorum.voters", "1@127.0.0.1:" + controllerPort);

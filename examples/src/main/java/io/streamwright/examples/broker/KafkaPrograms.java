@@ -11,24 +11,29 @@ import java.util.List;
 /** Programs that come with a broker of Kafka, each to be run in a process of its own: none of their classes is among ours. */
 public final class KafkaPrograms {
     /** Small and quick to start. */
-    private static final List<String> JVM_OPTIONS = List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    static final List<String> JVM_OPTIONS = List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     private KafkaPrograms() {}
 
     /** Returns the process of a program, which can be started: with the classes of the broker's distribution, and no others. */
     public static ProcessBuilder process(String mainClass, List<String> arguments) {
-        return process(classPath(), mainClass, arguments);
+        return process(JVM_OPTIONS, classPath(), mainClass, arguments);
     }
 
     /** Returns the process of a program of ours that uses the broker's classes. */
-    static ProcessBuilder process(Class<?> mainClass, List<String> arguments) {
-        return process(classes() + System.getProperty("path.separator") + classPath(), mainClass.getName(), arguments);
+    static ProcessBuilder process(List<String> jvmOptions, Class<?> mainClass, List<String> arguments) {
+        return process(
+                jvmOptions,
+                classes() + System.getProperty("path.separator") + classPath(),
+                mainClass.getName(),
+                arguments);
     }
 
-    private static ProcessBuilder process(String classPath, String mainClass, List<String> arguments) {
+    private static ProcessBuilder process(
+            List<String> jvmOptions, String classPath, String mainClass, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JVM_OPTIONS);
+        command.addAll(jvmOptions);
         command.addAll(List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=info", "-cp", classPath, mainClass));
         command.addAll(arguments);
         return new ProcessBuilder(command);

@@ -44,11 +44,16 @@ public final class LocalBroker implements AutoCloseable {
 
     private final Path directory;
     private final int port;
+    private final List<String> jvmOptions;
+    private final Map<String, String> overrides;
     private Process process;
 
-    private LocalBroker(Path directory, int port) throws IOException {
+    private LocalBroker(Path directory, int port, List<String> jvmOptions, Map<String, String> overrides)
+            throws IOException {
         this.directory = directory;
         this.port = port;
+        this.jvmOptions = List.copyOf(jvmOptions);
+        this.overrides = Map.copyOf(overrides);
         this.process = launch();
     }
 
@@ -60,11 +65,17 @@ public final class LocalBroker implements AutoCloseable {
      * @throws UsageException if the port or the directory is in use
      */
     public static LocalBroker start(Path directory, int port) throws IOException, InterruptedException {
+        return start(directory, port, KafkaPrograms.JVM_OPTIONS, Map.of());
+    }
+
+    /** As {@link #start(Path, int)}, with other JVM options and additional broker settings. */
+    public static LocalBroker start(Path directory, int port, List<String> jvmOptions, Map<String, String> overrides)
+            throws IOException, InterruptedException {
         Files.createDirectories(data(directory));
         requireUnused(directory);
         int free = freePort(port);
         Files.deleteIfExists(logFile(directory));
-        LocalBroker broker = new LocalBroker(directory, free);
+        LocalBroker broker = new LocalBroker(directory, free, jvmOptions, overrides);
         broker.awaitServing();
         return broker;
     }
@@ -122,8 +133,9 @@ public final class LocalBroker implements AutoCloseable {
 
     private Process launch() throws IOException {
         Path settings = directory.resolve("server.properties");
-        BrokerSettings.write(settings, data(directory), port, freePort(ANY_PORT));
+        BrokerSettings.write(settings, data(directory), port, freePort(ANY_PORT), overrides);
         return KafkaPrograms.process(
+                        jvmOptions,
                         BrokerMain.class,
                         List.of(settings.toString(), data(directory).toString()))
                 .redirectErrorStream(true)
@@ -156,6 +168,11 @@ public final class LocalBroker implements AutoCloseable {
     /** Returns its address, for {@code --bootstrap-server}. */
     public String address() {
         return "127.0.0.1:" + port;
+    }
+
+    /** Returns the id of its process. */
+    public long pid() {
+        return process.pid();
     }
 
     /** Returns where it says what happens to it. */

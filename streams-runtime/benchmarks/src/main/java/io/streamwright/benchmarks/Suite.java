@@ -1,0 +1,214 @@
+package io.streamwright.benchmarks;
+
+import io.streamwright.benchmarks.data.Input;
+import io.streamwright.benchmarks.trial.Engine;
+import io.streamwright.benchmarks.trial.EngineSettings;
+import io.streamwright.benchmarks.trial.Latency;
+import io.streamwright.benchmarks.trial.Throughput;
+import io.streamwright.benchmarks.trial.Trial;
+import io.streamwright.examples.Console;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/** Runs workloads and prints a table for each. A failed trial is reported and gives no figures. Owned by the driver's main thread. */
+final class Suite {
+    private static final int KAFKA_RATE = 5_000;
+    private static final int EMBEDDED_RATE = 20_000;
+
+    /** A tenth of 1,000,000 rows with a 96-byte key, a sum and a timestamp. */
+    private static final long SMALL_BUDGET_BYTES = 11_200_000;
+
+    private final Testbed testbed;
+    private final Console console;
+    private final int runs;
+    private final int scalePercent;
+    private Results<Throughput> sumAtFourPartitions = new Results<>(Map.of());
+    private boolean allPassed = true;
+
+    Suite(Testbed testbed, Console console, int runs, int scalePercent) {
+        this.testbed = testbed;
+        this.console = console;
+        this.runs = runs;
+        this.scalePercent = scalePercent;
+    }
+
+    boolean allPassed() {
+        return allPassed;
+    }
+
+    void run(Workload workload, List<Engine> engines) throws IOException, InterruptedException {
+        Function<Engine, Input> input = engine -> workload.input(engine).scaled(scalePercent);
+        switch (workload) {
+            case PASS_THROUGH, WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64 ->
+                throughput(workload, engines, input);
+            case TENFOLD_INPUT -> tenfoldInput(engines, input);
+            case LATENCY, LATENCY_64 -> {
+                latency(
+                        workload,
+                        engines.stream().filter(engine -> !engine.isEmbedded()).toList(),
+                        100);
+                latency(workload, engines, 10);
+            }
+            case RECOVERY -> recovery(engines, input);
+        }
+    }
+
+    private void throughput(Workload workload, List<Engine> engines, Function<Engine, Input> input)
+            throws IOException, InterruptedException {
+        // One stage of word count can run far ahead of the other, so no part of its run is representative.
+        Trial.Mode mode = workload == Workload.WORD_COUNT ? Trial.Mode.REHEARSED : Trial.Mode.STEADY;
+        Map<String, String> settings = workload == Workload.BEYOND_MEMORY
+                ? Map.of(EngineSettings.STATE_BUDGET, Long.toString(SMALL_BUDGET_BYTES))
+                : Map.of();
+        Results<Throughput> results = repeat(engines, mode, input, settings, this::measureThroughput);
+        ToDoubleFunction<Throughput> rate = Throughput::recordsPerSecond;
+        Table<Throughput> table = new Table<>(workload.toString(), results)
+                .median("records/s", "%,.0f", rate)
+                .spread(rate)
+                .ratio("vs peer", Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED)::contains, rate)
+                .ratio("vs best ks", Engine::isKafkaStreams, rate)
+                .ratio("vs Flink", Engine::isFlink, rate)
+                .ratio("vs plain", Engine.PLAIN_CLIENTS::equals, rate);
+        if (workload == Workload.SUM) {
+            sumAtFourPartitions = results;
+        } else if (workload == Workload.PARTITIONS_64) {
+            table.column(
+                    "vs 4 partitions",
+                    "%.2fx",
+                    engine -> results.median(engine, rate) / sumAtFourPartitions.median(engine, rate));
+        }
+        table.median("app CPU s/M", "%.2f", run -> 1e6 * run.cpuSeconds() / run.records())
+                .median("broker CPU s/M", "%.2f", run -> 1e6 * run.brokerCpuSeconds() / run.records())
+                .median("peak RSS MB", "%.0f", Throughput::peakRssMegabytes)
+                .median("measured s", "%.1f", Throughput::seconds).median("JIT s", "%.1f", Throughput::jitSeconds)
+                .print(console);
+    }
+
+    private void tenfoldInput(List<Engine> engines, Function<Engine, Input> input)
+            throws IOException, InterruptedException {
+        Results<Throughput> small = repeat(
+                engines,
+                Trial.Mode.WHOLE,
+                input.andThen(all -> all.withRecords(all.records() / 10)),
+                Map.of(),
+                this::measureThroughput);
+        Results<Throughput> large = repeat(engines, Trial.Mode.WHOLE, input, Map.of(), this::measureThroughput);
+        new Table<>(Workload.TENFOLD_INPUT.toString(), large)
+                .column("1x input, s", "%.1f", engine -> small.median(engine, Throughput::seconds))
+                .median("10x input, s", "%.1f", Throughput::seconds)
+                .spread(Throughput::seconds)
+                .column(
+                        "time ratio",
+                        "%.1fx",
+                        engine -> large.median(engine, Throughput::seconds) / small.median(engine, Throughput::seconds))
+                .column("1x peak RSS MB", "%.0f", engine -> small.median(engine, Throughput::peakRssMegabytes))
+                .median("10x peak RSS MB", "%.0f", Throughput::peakRssMegabytes)
+                .print(console);
+    }
+
+    private Throughput measureThroughput(Trial trial) throws IOException, InterruptedException {
+        try (TrialProcess process = testbed.launch(trial)) {
+            Throughput result = process.awaitResult(Throughput.class);
+            testbed.check(trial, result.steps());
+            return result;
+        }
+    }
+
+    private void latency(Workload workload, List<Engine> engines, int commitIntervalMs)
+            throws IOException, InterruptedException {
+        if (engines.isEmpty()) {
+            return;
+        }
+        Results<Latency> results = repeat(
+                engines,
+                Trial.Mode.LATENCY,
+                engine -> workload.input(engine).withRecords(Latency.inputRecords(rate(engine), testbed.seconds())),
+                Map.of("commit.interval.ms", Integer.toString(commitIntervalMs)),
+                this::measureLatency);
+        new Table<>(workload + ", " + commitIntervalMs + " ms commits", results)
+                .column("records/s", "%,.0f", Suite::rate)
+                .median("p50 ms", "%.0f", Latency::p50Ms)
+                .median("p99 ms", "%.0f", Latency::p99Ms)
+                .spread(Latency::p99Ms)
+                .median("max ms", "%.0f", Latency::maxMs)
+                .ratio("p50 vs ks-tuned", Engine.KS_TUNED::equals, Latency::p50Ms)
+                .ratio("p99 vs ks-tuned", Engine.KS_TUNED::equals, Latency::p99Ms)
+                .print(console);
+    }
+
+    private static int rate(Engine engine) {
+        return engine.isEmbedded() ? EMBEDDED_RATE : KAFKA_RATE;
+    }
+
+    private Latency measureLatency(Trial trial) throws IOException, InterruptedException {
+        try (TrialProcess process = testbed.launch(trial)) {
+            Latency result = process.awaitResult(Latency.class);
+            testbed.check(trial, trial.input().records());
+            return result;
+        }
+    }
+
+    private void recovery(List<Engine> engines, Function<Engine, Input> input)
+            throws IOException, InterruptedException {
+        Results<Recovery> results = repeat(
+                engines,
+                Trial.Mode.RECOVERY,
+                input.andThen(sum -> sum.withRecords(Recovery.inputRecords(sum.keys()))),
+                Map.of(),
+                trial -> Recovery.measure(testbed, trial));
+        new Table<>(Workload.RECOVERY.toString(), results)
+                .median("abort, s", "%.2f", Recovery::abortSeconds)
+                .spread(Recovery::abortSeconds)
+                .ratio("speed vs ks-default", Engine.KS_DEFAULT::equals, run -> 1 / run.abortSeconds())
+                .median("kill -9, s", "%.2f", Recovery::killSeconds)
+                .spread(Recovery::killSeconds)
+                .ratio("speed vs ks-default", Engine.KS_DEFAULT::equals, run -> 1 / run.killSeconds())
+                .print(console);
+    }
+
+    /** The engines take turns, so that a drift of the machine affects all of them. */
+    private <R> Results<R> repeat(
+            List<Engine> engines,
+            Trial.Mode mode,
+            Function<Engine, Input> input,
+            Map<String, String> settings,
+            Measurement<R> measurement)
+            throws IOException, InterruptedException {
+        Map<Engine, List<R>> results = new EnumMap<>(Engine.class);
+        for (int run = 1; run <= runs; run++) {
+            for (Engine engine : engines) {
+                long startNanos = System.nanoTime();
+                List<R> passed = results.computeIfAbsent(engine, key -> new ArrayList<>());
+                Trial trial = testbed.prepare(engine, mode, input.apply(engine), settings);
+                long preparedNanos = System.nanoTime();
+                try {
+                    passed.add(measurement.of(trial));
+                    console.err()
+                            .printf(
+                                    Locale.ROOT,
+                                    "%s, run %d: output correct (%.0f s to prepare, %.0f s to run and check)%n",
+                                    engine,
+                                    run,
+                                    (preparedNanos - startNanos) / 1e9,
+                                    (System.nanoTime() - preparedNanos) / 1e9);
+                } catch (RuntimeException failure) {
+                    allPassed = false;
+                    console.say("%nFAILED: %s, run %d: %s", engine, run, failure);
+                }
+                testbed.discard(trial);
+            }
+        }
+        return new Results<>(results);
+    }
+
+    private interface Measurement<R> {
+        R of(Trial trial) throws IOException, InterruptedException;
+    }
+}

@@ -1,0 +1,154 @@
+package io.streamwright.benchmarks;
+
+import static com.google.common.base.Verify.verify;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.streamwright.benchmarks.data.Input;
+import io.streamwright.benchmarks.trial.Engine;
+import io.streamwright.benchmarks.trial.EngineSettings;
+import io.streamwright.benchmarks.trial.Trial;
+import io.streamwright.examples.broker.LocalBroker;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicReader;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TopicWriter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+
+/** The broker, topics and directories that trials run on. Owned by the driver's main thread. */
+final class Testbed implements AutoCloseable {
+
+    private final Path directory;
+    private final List<String> jvmOptions;
+    private final Map<String, String> overrides;
+    private final int seconds;
+    private final Map<Input, String> loadedTopics = new HashMap<>();
+    private final Thread cleanUpAtExit = new Thread(this::cleanUp, "clean-up");
+    private @Nullable LocalBroker broker;
+    private int trials;
+
+    /** Takes over a directory, which is deleted at the end, also after Ctrl-C. */
+    Testbed(Path directory, List<String> jvmOptions, Map<String, String> overrides, int seconds) {
+        this.directory = directory;
+        this.jvmOptions = jvmOptions;
+        this.overrides = overrides;
+        this.seconds = seconds;
+        Runtime.getRuntime().addShutdownHook(cleanUpAtExit);
+    }
+
+    int seconds() {
+        return seconds;
+    }
+
+    /** Creates the topics of a trial and loads its backlog, unless the broker has it already. */
+    Trial prepare(Engine engine, Trial.Mode mode, Input input, Map<String, String> workloadSettings)
+            throws IOException, InterruptedException {
+        trials++;
+        String id = "trial" + trials;
+        Path home = Files.createDirectory(directory.resolve(id));
+        Map<String, String> settings = new HashMap<>(workloadSettings);
+        settings.putAll(overrides);
+        boolean shared = mode.hasBacklog() && !engine.isEmbedded();
+        String topic = shared ? loadedTopics.getOrDefault(input, "input" + trials) : id + "-input";
+        String address = engine.isEmbedded() ? "embedded:" + home.resolve("log") : broker().address();
+        Trial trial = new Trial(
+                id,
+                engine,
+                mode,
+                input,
+                address,
+                topic,
+                home,
+                engine.isEmbedded() ? 0 : broker().pid(),
+                settings,
+                seconds);
+        try (LogClient log = Logs.open(address, EngineSettings.TUNED_PRODUCER)) {
+            Consumer<String> create = name -> log.topics().create(new TopicSpec(name, input.partitions(), Map.of()));
+            create.accept(trial.outputTopic());
+            if (mode == Trial.Mode.REHEARSED) {
+                create.accept(trial.rehearsal().outputTopic());
+            }
+            if (!loadedTopics.containsValue(topic)) {
+                create.accept(topic);
+                if (mode.hasBacklog()) {
+                    create.accept(trial.secondInputTopic());
+                    try (TopicWriter<byte[], byte[]> first = openWriter(log, topic);
+                            TopicWriter<byte[], byte[]> second = openWriter(log, trial.secondInputTopic())) {
+                        input.dataset().generate(first::write, second::write);
+                    }
+                }
+            }
+        }
+        if (shared) {
+            loadedTopics.put(input, topic);
+        }
+        return trial;
+    }
+
+    private static TopicWriter<byte[], byte[]> openWriter(LogClient log, String topic) {
+        return TopicWriter.open(log, topic, new ByteArraySerializer(), new ByteArraySerializer(), topic + "-loader");
+    }
+
+    private LocalBroker broker() throws IOException, InterruptedException {
+        if (broker == null) {
+            broker = LocalBroker.start(
+                    directory.resolve("broker"),
+                    LocalBroker.ANY_PORT,
+                    List.of("-Xms1g", "-Xmx1g"),
+                    Map.of("log.segment.delete.delay.ms", "0", "log.initial.task.delay.ms", "0"));
+        }
+        return broker;
+    }
+
+    TrialProcess launch(Trial trial) throws IOException {
+        return new TrialProcess(trial, jvmOptions);
+    }
+
+    /** Checks that the committed output is correct and accounts for at least this many steps. */
+    void check(Trial trial, long steps) {
+        try (TopicReader<byte[], byte[]> output = trial.openOutput()) {
+            long committed = trial.input().dataset().check(output.readAll());
+            verify(committed >= steps, "the output accounts for only %s of %s steps", committed, steps);
+        }
+    }
+
+    /** Deletes everything that a trial wrote. */
+    void discard(Trial trial) throws IOException {
+        if (!trial.engine().isEmbedded()) {
+            try (LogClient log = Logs.open(trial.address(), Map.of())) {
+                log.topics().names().stream()
+                        .filter(topic -> topic.startsWith(trial.id() + "-"))
+                        .forEach(log.topics()::delete);
+            }
+        }
+        MoreFiles.deleteRecursively(trial.directory(), RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+
+    @Override
+    public void close() {
+        Runtime.getRuntime().removeShutdownHook(cleanUpAtExit);
+        cleanUp();
+    }
+
+    private void cleanUp() {
+        ProcessHandle.current().children().forEach(child -> {
+            child.destroyForcibly();
+            child.onExit().join();
+        });
+        try {
+            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.streamwright.benchmarks;
+
+import com.google.common.base.Splitter;
+import io.streamwright.benchmarks.data.Json;
+import io.streamwright.benchmarks.trial.Engine;
+import io.streamwright.benchmarks.trial.Trial;
+import io.streamwright.benchmarks.trial.TrialMain;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** The measured JVM, as the driver sees it. Closing it sends SIGKILL. */
+final class TrialProcess implements AutoCloseable {
+    private static final int SHOWN_LOG_LINES = 60;
+
+    private final Trial trial;
+    private final Path logFile;
+    private final Process process;
+
+    TrialProcess(Trial trial, List<String> jvmOptions) throws IOException {
+        this.trial = trial;
+        logFile = trial.directory().resolve("engine.log");
+        Path description = Files.write(trial.directory().resolve("trial.json"), Json.write(trial));
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-Xmx1g", "-XX:+ExitOnOutOfMemoryError", "-Djava.io.tmpdir=" + trial.directory()));
+        command.addAll(jvmOptions);
+        command.addAll(List.of("-cp", classPath(trial.engine()), TrialMain.class.getName(), description.toString()));
+        process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(logFile.toFile())
+                .start();
+    }
+
+    /** Flink needs its own fork of RocksDB, and its own Kafka client, which the build puts beside our classes. */
+private static String classPath(Engine engine) {
+List<String> entries = new ArrayList<>(Splitter.on(File.pathSeparator).splitToList(System.getProperty("java.class.path")));
+if (engine.isFlink()) { removeJar(entries, "rocksdbjni"); removeJar(entries, "kafka-clients");
+entries.add(Path.of(entries.get(0)).resolveSibling("flink/kafka-clients.jar").toString());
+} else { removeJar(entries, "frocksdbjni"); }
+return String.join(File.pathSeparator, entries); }
+
+private static void removeJar(List<String> classPath, String artifact) { classPath.removeIf(entry -> new File(entry).getName().startsWith(artifact + "-")); }
+
+    <T> T awaitResult(Class<T> type) throws IOException, InterruptedException {
+        long limitSeconds = 90 + 10L * trial.seconds() + trial.input().records() / 100_000;
+        boolean ended = process.waitFor(limitSeconds, TimeUnit.SECONDS);
+        if (!ended || process.exitValue() != 0) {
+            List<String> log = Files.readAllLines(logFile);
+            throw new IllegalStateException((ended
+                            ? "exit code " + process.exitValue()
+                            : "no result after " + limitSeconds + " s")
+                    + "; the log ends with:\n"
+                    + String.join("\n", log.subList(Math.max(0, log.size() - SHOWN_LOG_LINES), log.size())));
+        }
+        return Json.read(Files.readAllBytes(trial.resultFile()), type);
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}

@@ -1,0 +1,77 @@
+package io.streamwright.benchmarks;
+
+import io.streamwright.benchmarks.data.Input;
+import io.streamwright.benchmarks.data.Pipeline;
+import io.streamwright.benchmarks.trial.Engine;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** The parts of the suite, in the order in which they run. */
+enum Workload {
+    PASS_THROUGH,
+    WORD_COUNT,
+    SUM,
+    JOIN,
+    JSON,
+    BEYOND_MEMORY,
+    PARTITIONS_64,
+    TENFOLD_INPUT,
+    LATENCY,
+    LATENCY_64,
+    RECOVERY;
+
+    static final List<Workload> QUICK = List.of(PASS_THROUGH, WORD_COUNT, SUM, JOIN);
+    private static final int MILLION = 1_000_000;
+
+    /** Returns the input. The embedded log gets more records where it would otherwise finish during warm-up. */
+    Input input(Engine engine) {
+        boolean embedded = engine.isEmbedded();
+        return switch (this) {
+            case PASS_THROUGH -> new Input(Pipeline.PASS_THROUGH, (embedded ? 20 : 12) * MILLION, 4, 0);
+            case WORD_COUNT -> new Input(Pipeline.WORD_COUNT, embedded ? 1_500_000 : 500_000, 4, 0);
+            case SUM, TENFOLD_INPUT, LATENCY, RECOVERY ->
+                new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 4, MILLION);
+            case PARTITIONS_64, LATENCY_64 -> new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
+            case JOIN -> new Input(Pipeline.JOIN, (embedded ? 12 : 8) * MILLION, 4, 0);
+            case JSON -> new Input(Pipeline.JSON, 4 * MILLION, 4, 0);
+            case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
+        };
+    }
+
+    /** Returns the engines that run unless the command line names others. */
+    Set<Engine> defaultEngines() {
+        Set<Engine> engines = EnumSet.of(Engine.STREAMWRIGHT_KAFKA, Engine.STREAMWRIGHT_EMBEDDED);
+        engines.addAll(
+                switch (this) {
+                    case PASS_THROUGH ->
+                        Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.PLAIN_CLIENTS, Engine.FLINK_HEAP);
+                    case WORD_COUNT, SUM, JOIN -> EnumSet.allOf(Engine.class);
+                    case JSON -> Set.of(Engine.KS_TUNED, Engine.KS_SAME_MEMORY, Engine.FLINK_HEAP);
+                    case BEYOND_MEMORY -> Set.of(Engine.KS_TUNED, Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
+                    case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
+                    case TENFOLD_INPUT -> Set.<Engine>of();
+                    case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
+                });
+        if (this == TENFOLD_INPUT || this == LATENCY_64) {
+            engines.remove(Engine.STREAMWRIGHT_EMBEDDED);
+        }
+        return engines;
+    }
+
+    boolean supports(Engine engine) {
+        return switch (this) {
+            case PASS_THROUGH -> true;
+            case WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64, TENFOLD_INPUT ->
+                engine != Engine.PLAIN_CLIENTS;
+            case LATENCY, LATENCY_64 -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
+            case RECOVERY -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
+        };
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

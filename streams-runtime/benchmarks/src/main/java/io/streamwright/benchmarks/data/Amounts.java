@@ -1,0 +1,104 @@
+package io.streamwright.benchmarks.data;
+
+import static com.google.common.base.Verify.verify;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.primitives.Longs;
+import io.streamwright.log.KeyPartitioner;
+import java.util.HexFormat;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * Positive amounts to be summed by key. The first records visit each key once, out of order; the rest draw keys uniformly.
+ *
+ * @param wideKeys whether keys are strings of 96 hex digits instead of longs
+ */
+public record Amounts(int records, int partitions, int keys, boolean wideKeys) implements Dataset {
+    private static final long PRIME = 2_654_435_761L;
+    private static final int WIDE_KEY_BYTES = 96;
+
+    /** The user function. */
+    public static long add(long sum, long amount) {
+        Probe.step();
+        return sum + amount;
+    }
+
+    @Override
+    public void generate(Sink first, Sink second) {
+        for (long index = 0; index < records; index++) {
+            write(index, START_MS + index, first);
+        }
+    }
+
+    /** Generates one record. */
+    public void write(long index, long timestampMs, Sink sink) {
+        sink.write(encode(key(index)), Longs.toByteArray(amount(index)), timestampMs);
+    }
+
+    private int key(long index) {
+        return index < keys ? (int) (index * PRIME % keys) : Draws.below(keys, index);
+    }
+
+    public static long amount(long index) {
+        return 1L + Draws.below(1000, ~index);
+    }
+
+    private byte[] encode(int key) {
+        if (!wideKeys) {
+            return Longs.toByteArray(key);
+        }
+        StringBuilder text =
+                new StringBuilder(WIDE_KEY_BYTES).append(HexFormat.of().toHexDigits((long) key));
+        while (text.length() < WIDE_KEY_BYTES) {
+            text.append(HexFormat.of().toHexDigits(Draws.at((long) key * WIDE_KEY_BYTES + text.length())));
+        }
+        return text.toString().getBytes(UTF_8);
+    }
+
+    /** Returns the number of a serialized key. */
+    public int decode(byte[] key) {
+        return Math.toIntExact(
+                wideKeys ? HexFormat.fromHexDigitsToLong(new String(key, UTF_8), 0, 16) : Longs.fromByteArray(key));
+    }
+
+    @Override
+    public long steps() {
+        return records;
+    }
+
+    @Override
+    public long stepsToFillState() {
+        return keys;
+    }
+
+    @Override
+    public long check(Iterable<ConsumerRecord<byte[], byte[]>> output) {
+        long[] sums = new long[keys];
+        long[] totals = new long[partitions];
+        for (ConsumerRecord<byte[], byte[]> record : output) {
+            int key = decode(record.key());
+            long sum = Longs.fromByteArray(record.value());
+            verify(sum > sums[key], "the sum of key %s did not grow", key);
+            totals[record.partition()] += sum - sums[key];
+            sums[key] = sum;
+        }
+        // Amounts are positive, so the total of a partition determines its prefix.
+        int[] partitionOf = IntStream.range(0, keys)
+                .map(key -> KeyPartitioner.partition(encode(key), partitions))
+                .toArray();
+        long count = 0;
+        for (long index = 0; index < records; index++) {
+            int key = key(index);
+            if (totals[partitionOf[key]] > 0) {
+                totals[partitionOf[key]] -= amount(index);
+                sums[key] -= amount(index);
+                count++;
+            }
+        }
+        for (int key = 0; key < keys; key++) {
+            verify(sums[key] == 0, "the sum of key %s is off by %s", key, sums[key]);
+        }
+        return count;
+    }
+}

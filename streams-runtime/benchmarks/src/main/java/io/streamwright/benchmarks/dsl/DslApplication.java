@@ -1,0 +1,103 @@
+package io.streamwright.benchmarks.dsl;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.benchmarks.data.Amounts;
+import io.streamwright.benchmarks.data.Events;
+import io.streamwright.benchmarks.data.Json;
+import io.streamwright.benchmarks.data.Lines;
+import io.streamwright.benchmarks.data.Orders;
+import io.streamwright.benchmarks.data.Payloads;
+import io.streamwright.benchmarks.trial.Trial;
+import io.streamwright.benchmarks.trial.TrialMain;
+import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.JoinWindows;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Produced;
+import io.streamwright.kstream.StreamJoined;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.runtime.StreamsApp;
+import java.util.Properties;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+
+/** Builds and starts the topology of a trial. */
+public final class DslApplication {
+    private static final Serde<Long> LONG = Serdes.Long();
+    private static final Serde<String> STRING = Serdes.String();
+    private static final Serde<byte[]> BYTES = Serdes.ByteArray();
+
+    private DslApplication() {}
+
+    public static AutoCloseable start(Trial trial, Properties settings) {
+        StreamsBuilder builder = new StreamsBuilder();
+        switch (trial.input().pipeline()) {
+            case PASS_THROUGH -> passThrough(builder, trial);
+            case WORD_COUNT -> wordCount(builder, trial);
+            case SUM -> sum(builder, trial, LONG);
+            case WIDE_SUM -> sum(builder, trial, STRING);
+            case JOIN -> join(builder, trial);
+            case JSON -> json(builder, trial);
+        }
+        StreamsApp app = new StreamsApp(builder.build(), settings);
+        app.setUncaughtExceptionHandler(failure -> {
+            if (trial.mode() != Trial.Mode.RECOVERY) {
+                TrialMain.fail(failure);
+            }
+            return StreamThreadExceptionResponse.REPLACE_THREAD;
+        });
+        app.start();
+        return app;
+    }
+
+    private static void passThrough(StreamsBuilder builder, Trial trial) {
+        builder.stream(trial.inputTopic(), Consumed.with(BYTES, BYTES))
+                .mapValues(Payloads::transform)
+                .to(trial.outputTopic(), Produced.with(BYTES, BYTES));
+    }
+
+    private static void wordCount(StreamsBuilder builder, Trial trial) {
+        builder.stream(trial.inputTopic(), Consumed.with(BYTES, STRING))
+                .flatMapValues(Lines::split)
+                .groupBy((key, word) -> word, Grouped.with(STRING, STRING))
+                .aggregate(() -> 0L, (word, same, count) -> Amounts.add(count, 1), Materialized.with(STRING, LONG))
+                .toStream()
+                .to(trial.outputTopic(), Produced.with(STRING, LONG));
+    }
+
+    private static <K> void sum(StreamsBuilder builder, Trial trial, Serde<K> keys) {
+        builder.stream(trial.inputTopic(), Consumed.with(keys, LONG))
+                .groupByKey()
+                .aggregate(() -> 0L, (key, amount, sum) -> Amounts.add(sum, amount), Materialized.with(keys, LONG))
+                .toStream()
+                .to(trial.outputTopic(), Produced.with(keys, LONG));
+    }
+
+    private static void join(StreamsBuilder builder, Trial trial) {
+        builder.stream(trial.inputTopic(), Consumed.with(LONG, LONG))
+                .join(
+                        builder.stream(trial.secondInputTopic(), Consumed.with(LONG, LONG)),
+                        Events::join,
+                        JoinWindows.ofTimeDifferenceAndGrace(Events.WINDOW, Events.GRACE),
+                        StreamJoined.with(LONG, LONG, LONG))
+                .to(trial.outputTopic(), Produced.with(LONG, LONG));
+    }
+
+    private static void json(StreamsBuilder builder, Trial trial) {
+        Serde<Orders.Totals> totals = Json.serde(Orders.Totals.class);
+        KTable<Long, Orders.Customer> customers =
+                builder.table(trial.secondInputTopic(), Consumed.with(LONG, Json.serde(Orders.Customer.class)));
+        builder.stream(trial.inputTopic(), Consumed.with(LONG, Json.serde(Orders.Order.class)))
+                .join(customers, Orders.Order::soldTo)
+                .groupByKey(Grouped.with(LONG, Json.serde(Orders.Sale.class)))
+                .windowedBy(TimeWindows.ofSizeAndGrace(Orders.WINDOW, Orders.GRACE))
+                .aggregate(
+                        () -> Orders.Totals.NONE,
+                        (customer, sale, sum) -> sum.add(sale),
+                        Materialized.with(LONG, totals))
+                .toStream((window, sum) -> window.key())
+                .to(trial.outputTopic(), Produced.with(LONG, totals));
+    }
+}

@@ -1,0 +1,49 @@
+package io.streamwright.benchmarks.trial;
+
+import io.streamwright.benchmarks.dsl.DslApplication;
+import io.streamwright.benchmarks.flink.FlinkJob;
+import java.util.EnumSet;
+import java.util.Locale;
+
+/** A stream processor in one configuration. Trials run in this order. */
+public enum Engine {
+    KS_DEFAULT,
+    STREAMWRIGHT_KAFKA,
+    KS_TUNED,
+    KS_TRANSACTIONAL,
+    KS_SAME_MEMORY,
+    PLAIN_CLIENTS,
+    FLINK_HEAP,
+    FLINK_ROCKSDB,
+    STREAMWRIGHT_EMBEDDED;
+
+    public boolean isKafkaStreams() {
+        return EnumSet.of(KS_DEFAULT, KS_TUNED, KS_TRANSACTIONAL, KS_SAME_MEMORY)
+                .contains(this);
+    }
+
+    public boolean isFlink() {
+        return this == FLINK_HEAP || this == FLINK_ROCKSDB;
+    }
+
+    public boolean isEmbedded() {
+        return this == STREAMWRIGHT_EMBEDDED;
+    }
+
+    /** Starts processing. Closing the result commits everything processed so far. */
+    AutoCloseable start(Trial trial) throws Exception {
+        return switch (this) {
+            case STREAMWRIGHT_KAFKA, STREAMWRIGHT_EMBEDDED ->
+                DslApplication.start(trial, EngineSettings.streams(trial));
+            case KS_DEFAULT, KS_TUNED, KS_TRANSACTIONAL, KS_SAME_MEMORY ->
+                io.streamwright.benchmarks.kafkastreams.DslApplication.start(trial, EngineSettings.streams(trial));
+            case PLAIN_CLIENTS -> PlainClients.start(trial);
+            case FLINK_HEAP, FLINK_ROCKSDB -> FlinkJob.start(trial);
+        };
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

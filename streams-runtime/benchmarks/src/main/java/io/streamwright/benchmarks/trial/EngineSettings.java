@@ -1,0 +1,63 @@
+package io.streamwright.benchmarks.trial;
+
+import io.streamwright.benchmarks.data.Pipeline;
+import java.util.Map;
+import java.util.Properties;
+
+/** The settings in which the engines differ from their defaults. */
+public final class EngineSettings {
+    public static final String STATE_BUDGET = "state.memory.max.bytes";
+    public static final Map<String, String> TUNED_PRODUCER = Map.of("batch.size", "262144", "linger.ms", "100");
+    public static final Map<String, String> TUNED_CONSUMER = Map.of("max.poll.records", "5000");
+
+    /** Streamwright's process-wide RocksDB block cache, which includes its write buffers. */
+    public static final long ROCKSDB_BYTES = 128L << 20;
+
+    private static final String RECORD_CACHE = "statestore.cache.max.bytes";
+
+    private EngineSettings() {}
+
+    /** Returns the memory that Streamwright may use for committed state on the heap. */
+    public static long stateBudgetBytes(Trial trial) {
+        String budget = trial.settings().get(STATE_BUDGET);
+        return budget == null ? Runtime.getRuntime().maxMemory() / 4 : Long.parseLong(budget);
+    }
+
+    static Properties streams(Trial trial) {
+        Engine engine = trial.engine();
+        Properties settings = new Properties();
+        settings.setProperty("application.id", trial.id());
+        settings.setProperty("bootstrap.servers", trial.address());
+        settings.setProperty("state.dir", trial.directory().resolve("state").toString());
+        settings.setProperty("processing.guarantee", "exactly_once_v2");
+        settings.setProperty("num.stream.threads", "1");
+        if (engine.isKafkaStreams() && engine != Engine.KS_DEFAULT) {
+            tune(trial, settings);
+        }
+        if (engine == Engine.KS_TRANSACTIONAL) {
+            settings.setProperty("enable.transactional.statestores", "true");
+        }
+        if (engine == Engine.KS_SAME_MEMORY) {
+            settings.setProperty(RECORD_CACHE, Long.toString(stateBudgetBytes(trial)));
+            settings.setProperty("rocksdb.config.setter", SharedRocksDbMemory.class.getName());
+        }
+        settings.putAll(trial.settings());
+        return settings;
+    }
+
+    private static void tune(Trial trial, Properties settings) {
+        settings.putAll(TUNED_PRODUCER);
+        settings.putAll(TUNED_CONSUMER);
+        // Room for two batches for each output and changelog partition.
+        settings.setProperty(
+                "buffer.memory", Long.toString(Math.max(32L, trial.input().partitions()) << 20));
+        Pipeline pipeline = trial.input().pipeline();
+        if (pipeline == Pipeline.SUM || pipeline == Pipeline.WIDE_SUM) {
+            settings.setProperty(RECORD_CACHE, "0"); // keys rarely repeat within a commit interval
+        }
+        if (trial.mode() == Trial.Mode.RECOVERY) {
+            settings.setProperty("session.timeout.ms", "6000"); // the broker's minimum
+            settings.setProperty("heartbeat.interval.ms", "500");
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.streamwright.benchmarks.trial;
+
+import java.lang.management.ManagementFactory;
+
+import io.streamwright.benchmarks.data.Dataset;
+import io.streamwright.benchmarks.data.Probe;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * The work done and the resources used in the measured interval of a trial.
+ *
+ * @param steps all steps up to the end of the interval; the committed output must account for them
+ * @param peakRssMegabytes over the life of the process; NaN without Linux's {@code /proc}
+ */
+public record Throughput(
+        long steps,
+        double records,
+        double seconds,
+        double cpuSeconds,
+        double brokerCpuSeconds, double jitSeconds,
+        double peakRssMegabytes) {
+    private static final Duration UNLIMITED = Duration.ofDays(1); // the driver enforces a time limit
+    private static final long SAMPLE_INTERVAL_MS = 10;
+
+    public double recordsPerSecond() {
+        return records / seconds;
+    }
+
+    @SuppressWarnings("try") // the engines run on their own threads
+    static Throughput measure(Trial trial) throws Exception {
+        Dataset dataset = trial.input().dataset();
+        long total = dataset.steps();
+        Duration phase = Duration.ofSeconds(trial.seconds());
+        if (trial.mode() == Trial.Mode.REHEARSED) {
+            try (AutoCloseable engine = trial.engine().start(trial.rehearsal())) {
+                awaitSteps(1, UNLIMITED);
+                awaitSteps(total, phase);
+            }
+        }
+        Probe.reset();
+        try (AutoCloseable engine = trial.engine().start(trial)) {
+            while (!Probe.hasStarted()) {
+                Thread.sleep(1);
+            }
+            boolean steady = trial.mode() == Trial.Mode.STEADY;
+            if (steady) {
+                awaitSteps(total / 2, phase);
+                awaitSteps(Math.min(total / 2, dataset.stepsToFillState()), UNLIMITED);
+            }
+            Sample start = Sample.take(trial);
+            // A steady run stops before the first partition runs dry.
+            awaitSteps(steady ? total * 95 / 100 : total, steady ? phase : UNLIMITED);
+            Sample end = Sample.take(trial);
+            return new Throughput(
+                    end.steps,
+                    (double) (end.steps - start.steps) * trial.input().records() / total,
+                    (end.nanos - start.nanos) / 1e9,
+                    end.cpuSeconds - start.cpuSeconds,
+                    end.brokerCpuSeconds - start.brokerCpuSeconds, end.jitSeconds - start.jitSeconds,
+                    readPeakRss());
+        }
+    }
+
+    private static void awaitSteps(long steps, Duration limit) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (Probe.steps() < steps && System.nanoTime() - startNanos < limit.toNanos()) {
+            Thread.sleep(SAMPLE_INTERVAL_MS);
+        }
+    }
+
+    private static double readPeakRss() throws IOException {
+        Path status = Path.of("/proc/self/status");
+        if (!Files.exists(status)) {
+            return Double.NaN;
+        }
+        return Files.readAllLines(status).stream()
+                .filter(line -> line.startsWith("VmHWM:"))
+                .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024.0)
+                .findFirst()
+                .orElse(Double.NaN);
+    }
+
+    private record Sample(long steps, long nanos, double cpuSeconds, double brokerCpuSeconds, double jitSeconds) {
+        static Sample take(Trial trial) {
+            return new Sample(
+                    Probe.steps(),
+                    System.nanoTime(),
+                    cpuOf(ProcessHandle.current().pid()),
+                    trial.engine().isEmbedded() ? Double.NaN : cpuOf(trial.brokerPid()), ManagementFactory.getCompilationMXBean().getTotalCompilationTime() / 1e3);
+        }
+
+        private static double cpuOf(long pid) {
+            return ProcessHandle.of(pid)
+                    .flatMap(process -> process.info().totalCpuDuration())
+                    .map(cpu -> cpu.toNanos() / 1e9)
+                    .orElse(Double.NaN);
+        }
+    }
+}

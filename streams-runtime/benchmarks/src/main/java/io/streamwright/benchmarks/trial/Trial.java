@@ -1,0 +1,67 @@
+package io.streamwright.benchmarks.trial;
+
+import io.streamwright.benchmarks.data.Input;
+import io.streamwright.log.TopicReader;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/**
+ * One run of one engine, as the driver describes it to the measured JVM.
+ *
+ * @param id the application id, which also prefixes the topics that the trial writes
+ * @param brokerPid 0 on the embedded log
+ * @param settings override the engine's settings
+ * @param seconds the length of the warm-up, and of the measurement
+ */
+public record Trial(
+        String id,
+        Engine engine,
+        Mode mode,
+        Input input,
+        String address,
+        String inputTopic,
+        Path directory,
+        long brokerPid,
+        Map<String, String> settings,
+        int seconds) {
+    public String secondInputTopic() {
+        return inputTopic + "-second";
+    }
+
+    public String outputTopic() {
+        return id + "-output";
+    }
+
+    public Path resultFile() {
+        return directory.resolve("result.json");
+    }
+
+    /** Returns the same job under another application id. */
+    public Trial rehearsal() {
+        return new Trial(
+                id + "-rehearsal", engine, mode, input, address, inputTopic, directory, brokerPid, settings, seconds);
+    }
+
+    public TopicReader<byte[], byte[]> openOutput() {
+        return TopicReader.open(address, outputTopic(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    /** How a trial is measured. */
+    public enum Mode {
+        /** Warms up on a backlog, then measures for a fixed time or until the backlog ends. */
+        STEADY,
+        /** Measures the whole input, without warm-up. */
+        WHOLE,
+        /** Warms up under another application id, then measures the whole input. */
+        REHEARSED,
+        /** Feeds the input at a fixed rate and measures when its results become visible. */
+        LATENCY,
+        /** Runs until killed; user code throws once, shortly after the state is full. The driver feeds and measures. */
+        RECOVERY;
+
+        public boolean hasBacklog() {
+            return this != LATENCY && this != RECOVERY;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.streamwright.benchmarks.trial;
+
+import io.streamwright.benchmarks.data.Json;
+import io.streamwright.benchmarks.data.Probe;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The main class of the measured JVM. Its argument is a file with a {@link Trial} as JSON. */
+public final class TrialMain {
+    /** In a recovery trial, user code throws this many records after the state is full. */
+    public static final int RECORDS_BEFORE_FAILURE = 500;
+
+    private TrialMain() {}
+
+    public static void main(String[] args) throws Exception {
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fail(failure));
+        Thread watchdog = new Thread(TrialMain::haltWithDriver, "watchdog");
+        watchdog.start();
+        Trial trial = Json.read(Files.readAllBytes(Path.of(args[0])), Trial.class);
+        if (trial.mode() == Trial.Mode.RECOVERY) {
+            Probe.failAt((long) trial.input().keys() + RECORDS_BEFORE_FAILURE);
+            trial.engine().start(trial);
+            watchdog.join();
+        } else {
+            Object result = trial.mode() == Trial.Mode.LATENCY ? Latency.measure(trial) : Throughput.measure(trial);
+            Files.write(trial.resultFile(), Json.write(result));
+            System.exit(0);
+        }
+    }
+
+    /** Ends the trial at once, without a result. */
+    public static void fail(Throwable failure) {
+        failure.printStackTrace();
+        Runtime.getRuntime().halt(1);
+    }
+
+    /** Standard input closes when the driver ends, even if it is killed. */
+    private static void haltWithDriver() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Runtime.getRuntime().halt(1);
+    }
+}
