@@ -56,13 +56,6 @@ final class PackageMap {
 
     private PackageMap() {}
 
-    /** The public packages, whose size and names are those that users of Kafka Streams know. */
-    static Set<String> publicPackages() {
-        return Stream.concat(names(PUBLIC), Stream.of("processor.api", "processor.assignment"))
-                .map(PackageMap::fullName)
-                .collect(toCollection(HashSet::new));
-    }
-
     /** Returns the row that a package belongs to, empty if it has no place in the map. */
     static Optional<String> rowOf(String packageName) {
         return MAY_USE.keySet().stream()

@@ -39,19 +39,6 @@ record SourceFile(Path path, CompilationUnitTree unit, SourcePositions positions
         }
     }
 
-    /** Returns what stands before a type: the imports and its Javadoc. */
-    String textBefore(Tree type) {
-        return text().substring(0, (int) positions.getStartPosition(unit, type));
-    }
-
-    long lines() {
-        return text().lines().count();
-    }
-
-    long lines(Tree tree) {
-        return line(positions.getEndPosition(unit, tree)) - line(positions.getStartPosition(unit, tree)) + 1;
-    }
-
     /** Says where a tree stands, so that a reader of the message can jump to it. */
     String at(Tree tree) {
         return path + ":" + line(positions.getStartPosition(unit, tree));
