@@ -8,10 +8,22 @@ interface StoreSettingNames {
     /** Where stores are kept, in a directory for each application. Path; default: see {@link StreamsConfig#stateDirectory()}. */
     String STATE_DIR_CONFIG = "state.dir";
 
-    /** Memory for cached state, over all workers. Bytes; default 10 MiB. */
+    /**
+     * Heap for the committed state of persistent stores, shared by all tasks in the process; the rest is read from RocksDB. If
+     * applications in one process differ, the smallest positive value applies. Bytes; default a quarter of the maximum heap.
+     */
+    String STATE_MEMORY_MAX_BYTES_CONFIG = "state.memory.max.bytes";
+
+    /**
+     * With 0, tables forward every update. With any other value they forward one update per key and transaction. Memory is set by
+     * {@link #STATE_MEMORY_MAX_BYTES_CONFIG}. Bytes; default 10 MiB.
+     */
     String STATESTORE_CACHE_MAX_BYTES_CONFIG = "statestore.cache.max.bytes";
 
-    /** Uncommitted state of all workers at which a task commits early; -1 sets no bound. Bytes; default 64 MiB. */
+    /**
+     * Uncommitted state of all workers at which a task commits early; -1 sets no bound. Bytes; default 64 MiB, or a tenth of the
+     * maximum heap if that is less.
+     */
     String STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG = "statestore.uncommitted.max.bytes";
 
     /**

@@ -28,6 +28,7 @@ final class StoreSettings {
     static final String IN_MEMORY = "in_memory";
 
     private static final long MEBIBYTE = 1024 * 1024;
+    private static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     private static final Rule DIRECTORY =
             new Rule("the path of a directory", value -> LogAddress.problemOfPath((String) value));
@@ -45,7 +46,13 @@ final class StoreSettings {
                     10 * MEBIBYTE,
                     0,
                     MEDIUM,
-                    "Memory for cached state, all workers."),
+                    "0: tables forward every update; otherwise one per key and transaction."),
+            bytes(
+                    StreamsConfig.STATE_MEMORY_MAX_BYTES_CONFIG,
+                    MAX_HEAP_BYTES / 4,
+                    0,
+                    MEDIUM,
+                    "Heap for committed state, shared by all tasks in the process."),
             bytes(
                     CACHE_MAX_BYTES_BUFFERING,
                     10 * MEBIBYTE,
@@ -54,7 +61,7 @@ final class StoreSettings {
                     "Older name of " + StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG + "."),
             bytes(
                     StreamsConfig.STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG,
-                    64 * MEBIBYTE,
+                    Math.min(64 * MEBIBYTE, MAX_HEAP_BYTES / 10),
                     CommitLimits.UNBOUNDED,
                     LOW,
                     "Uncommitted state, all workers, at which a task commits early; -1: no bound."),

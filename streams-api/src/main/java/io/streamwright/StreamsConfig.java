@@ -209,7 +209,12 @@ public class StreamsConfig extends AbstractConfig
         return commitLimits;
     }
 
-    /** Returns the memory for cached state, over all workers, in bytes. */
+    /** Returns the heap for committed state, shared by all tasks in the process, in bytes. */
+    public long stateMemoryMaxBytes() {
+        return getLong(STATE_MEMORY_MAX_BYTES_CONFIG);
+    }
+
+    /** Returns the configured size of the record cache in bytes; 0 makes tables forward every update. */
     public long cacheMaxBytes() {
         return getLong(nameInUse(STATESTORE_CACHE_MAX_BYTES_CONFIG, StoreSettings.CACHE_MAX_BYTES_BUFFERING));
     }

@@ -82,7 +82,7 @@ record RuntimeSettings(
                         config.commitLimits().uncommittedMaxBytes(),
                         config.getLong(StreamsConfig.MAX_TASK_IDLE_MS_CONFIG),
                         config.getInt(StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG),
-                        config.cacheMaxBytes(),
+                        config.stateMemoryMaxBytes(),
                         config.defaultTimestampExtractor(),
                         new RecordHandlers(
                                 config.deserializationExceptionHandler(),

@@ -2,9 +2,8 @@ package io.streamwright.store;
 
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.view.OpeningPlace;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -30,7 +29,10 @@ final class OpenIterators {
     private static final String NOT_NOTED = "";
 
     private final String store;
-    private final Map<MergedIterator, String> openedAt = new LinkedHashMap<>();
+    private final List<MergedIterator> open = new ArrayList<>();
+    /** Where each of them was opened. */
+    private final List<String> openedAt = new ArrayList<>();
+
     private boolean anyForgotten;
     private long warnsFrom = FIRST_WARNING;
 
@@ -40,15 +42,18 @@ final class OpenIterators {
 
     void add(MergedIterator iterator) {
         boolean noted = anyForgotten || openedAt.size() >= NOTED_FROM;
-        openedAt.put(iterator, noted ? OpeningPlace.find() : NOT_NOTED);
+        open.add(iterator);
+        openedAt.add(noted ? OpeningPlace.find() : NOT_NOTED);
     }
 
     void remove(MergedIterator iterator) {
-        openedAt.remove(iterator);
+        int index = open.lastIndexOf(iterator);
+        open.remove(index);
+        openedAt.remove(index);
     }
 
     void forEach(Consumer<MergedIterator> action) {
-        openedAt.keySet().forEach(action);
+        open.forEach(action);
     }
 
     int count() {
@@ -82,12 +87,12 @@ final class OpenIterators {
                 store,
                 openedAt.size(),
                 places());
-        List.copyOf(openedAt.keySet()).forEach(MergedIterator::close);
+        List.copyOf(open).forEach(MergedIterator::close);
     }
 
     /** Returns the lines of the program that opened them, as far as they were noted. */
     Set<String> places() {
-        Set<String> places = new TreeSet<>(openedAt.values());
+        Set<String> places = new TreeSet<>(openedAt);
         places.remove(NOT_NOTED);
         return places;
     }

@@ -1,11 +1,12 @@
 package io.streamwright.store;
 
 import io.streamwright.log.LogRecord;
+import io.streamwright.store.committed.KeyHash;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -26,27 +27,54 @@ public final class Overlay implements StoreUpdate.Changes {
     /** About what the maps and the entry cost beside the bytes of key and value. */
     private static final int BYTES_PER_WRITE = 160;
 
-    private final Map<Bytes, Write> writes = new HashMap<>();
+    private static final int MIN_BUCKETS = 16;
+
     /** Begins and ends the ring of writes: its {@code next} is the oldest, its {@code previous} the latest. */
-    private final Write ring = new Write(Bytes.wrap(new byte[0]));
+    private final Write ring = new Write(Bytes.wrap(new byte[0]), 0);
+
+    /** A hash table whose chains run through the writes themselves. */
+    private @Nullable Write[] buckets;
+
+    private int size;
     /** Built for the first range, kept up to date from then on. */
     private @Nullable NavigableMap<Bytes, Write> sorted;
 
     private long bytes;
     private boolean frozen;
 
+    Overlay() {
+        this(0);
+    }
+
+    Overlay(int expectedKeys) {
+        buckets = new Write[Math.max(MIN_BUCKETS, 4 * Integer.highestOneBit(expectedKeys))];
+    }
+
     /** Returns the last write of a key; null if the transaction did not write it. */
     @Nullable
     Write find(Bytes key) {
-        return writes.get(key);
+        return size == 0 ? null : find(key.get(), KeyHash.of(key.get()));
+    }
+
+    private @Nullable Write find(byte[] key, int hash) {
+        Write write = buckets[hash & (buckets.length - 1)];
+        while (write != null && !(write.hash == hash && Arrays.equals(write.key.get(), key))) {
+            write = write.nextInBucket;
+        }
+        return write;
     }
 
     /** Makes this the last write of a key, and the latest of all. */
     void put(Bytes key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
-        Write write = writes.get(key);
+        int hash = KeyHash.of(key.get());
+        Write write = find(key.get(), hash);
         if (write == null) {
-            write = new Write(key);
-            writes.put(key, write);
+            if (++size > buckets.length / 2) {
+                buckets = new Write[2 * buckets.length];
+                forEachWrite(this::addToBucket);
+            }
+            write = new Write(key, hash);
+            addToBucket(write);
             if (sorted != null) {
                 sorted.put(key, write);
             }
@@ -59,6 +87,12 @@ public final class Overlay implements StoreUpdate.Changes {
         write.timestamp = timestamp;
         write.headersOfDeletion = headersOfDeletion;
         write.linkBefore(ring);
+    }
+
+    private void addToBucket(Write write) {
+        int bucket = write.hash & (buckets.length - 1);
+        write.nextInBucket = buckets[bucket];
+        buckets[bucket] = write;
     }
 
     private static int length(byte @Nullable [] value) {
@@ -75,11 +109,11 @@ public final class Overlay implements StoreUpdate.Changes {
     }
 
     boolean isEmpty() {
-        return writes.isEmpty();
+        return size == 0;
     }
 
     int size() {
-        return writes.size();
+        return size;
     }
 
     /** Returns about how much memory it takes. */
@@ -120,7 +154,7 @@ public final class Overlay implements StoreUpdate.Changes {
     /** Returns the first write in a range, or the last; null if there is none. Costs nothing that depends on the range. */
     @Nullable
     Change nearest(KeyRange range, boolean forward) {
-        if (writes.isEmpty()) {
+        if (size == 0) {
             return null;
         }
         NavigableMap<Bytes, Write> part = part(range);
@@ -130,7 +164,7 @@ public final class Overlay implements StoreUpdate.Changes {
 
     /** Returns the writes in a range as they are now, in the order of iteration. Costs in proportion to the range. */
     List<Change> slice(KeyRange range, boolean forward) {
-        if (writes.isEmpty()) {
+        if (size == 0) {
             return List.of();
         }
         NavigableMap<Bytes, Write> part = part(range);
@@ -143,14 +177,17 @@ public final class Overlay implements StoreUpdate.Changes {
 
     /** Returns the first key written in a range. */
     Optional<Bytes> first(KeyRange range) {
-        NavigableMap<Bytes, Write> part = writes.isEmpty() ? Collections.emptyNavigableMap() : part(range);
+        NavigableMap<Bytes, Write> part = size == 0 ? Collections.emptyNavigableMap() : part(range);
         return part.isEmpty() ? Optional.empty() : Optional.of(part.firstKey());
     }
 
     private NavigableMap<Bytes, Write> part(KeyRange range) {
         NavigableMap<Bytes, Write> all = sorted;
         if (all == null) {
-            all = new TreeMap<>(writes);
+            all = new TreeMap<>((one, other) -> Arrays.compareUnsigned(one.get(), other.get()));
+            for (Write write = ring.next; write != ring; write = write.next) {
+                all.put(write.key, write);
+            }
             sorted = all;
         }
         return range.of(all);
@@ -167,14 +204,17 @@ public final class Overlay implements StoreUpdate.Changes {
     /** The last write of one key. Owner: the overlay. */
     public static final class Write {
         private final Bytes key;
+        private final int hash;
+        private @Nullable Write nextInBucket;
         private byte @Nullable [] value;
         private long timestamp;
         private Header[] headersOfDeletion = LogRecord.NO_HEADERS;
         private Write previous = this;
         private Write next = this;
 
-        private Write(Bytes key) {
+        private Write(Bytes key, int hash) {
             this.key = key;
+            this.hash = hash;
         }
 
         /** Returns the serialized key. */

@@ -44,7 +44,7 @@ import org.apache.kafka.common.utils.Bytes;
  * <p>Thread-safe: holds nothing.
  */
 public final class StandaloneStores implements StoreProvider {
-    private static final long CACHE_MAX_BYTES = 1 << 20;
+
     /** Only changelog records are dated, and there are none. */
     private static final long UNKNOWN_TIMESTAMP = -1;
 
@@ -149,7 +149,7 @@ public final class StandaloneStores implements StoreProvider {
                 List.of(new TaskStore(store.unlogged(), Optional.empty(), false)),
                 () -> UNKNOWN_TIMESTAMP,
                 context,
-                CACHE_MAX_BYTES));
+                0));
         store.open(stores.bytes(store.name()), context.applicationId() + "-" + store.name() + "-changelog", context);
         return stores;
     }

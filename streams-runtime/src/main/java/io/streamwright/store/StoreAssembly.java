@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import io.streamwright.loop.Clock;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
@@ -25,6 +26,8 @@ import io.streamwright.store.committed.StoreLayout;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.expiry.RowTime;
+import io.streamwright.store.memory.StateMemory;
+import io.streamwright.store.memory.TieredStorage;
 import io.streamwright.store.records.RecordKeys;
 import io.streamwright.store.records.WaitingRecords;
 import io.streamwright.store.versioned.VersionedKeys;
@@ -51,7 +54,7 @@ final class StoreAssembly {
     private final Owner owner;
     private final List<CommittedStorage> storages;
     private final TaskView view;
-    private final @Nullable CommittedCache cache;
+
     private @Nullable CommittedStorage persistent;
     private @Nullable CommittedStorage inMemory;
 
@@ -60,7 +63,6 @@ final class StoreAssembly {
         this.options = options;
         this.owner = owner;
         this.storages = storages;
-        this.cache = options.cacheMaxBytes() > 0 ? new CommittedCache(options.cacheMaxBytes()) : null;
     }
 
     /**
@@ -92,7 +94,7 @@ final class StoreAssembly {
             @Override
             public <K, V> OpenStore keyValue(KeyValueStoreSpec<K, V> spec) {
                 CommittedStorage storage = spec.custom().isPresent()
-                        ? opened(SuppliedStorage.open(spec.custom().get(), layout(definition), options.context()))
+                        ? tiered(SuppliedStorage.open(spec.custom().get(), layout(definition), options.context()))
                         : storage(spec.location().orElseThrow());
                 return open(
                         definition,
@@ -162,7 +164,7 @@ final class StoreAssembly {
 
     private TransactionalStore bytes(String name, CommittedStorage storage) {
         CommittedStore committed = storage.store(name);
-        return new TransactionalStore(name, owner, committed, cacheOf(committed), options.current(), view::consumed);
+        return new TransactionalStore(name, owner, committed, options.current(), view::consumed);
     }
 
     private TransactionalStore rows(KeyValueStoreSpec<?, ?> spec, ValueLayout values, CommittedStorage storage) {
@@ -179,12 +181,15 @@ final class StoreAssembly {
     }
 
     private TransactionalStore timedRows(String name, ValueLayout values, CommittedStorage storage) {
-        return TimedRows.open(
-                name, values, owner, storage, cacheOf(storage.store(name)), options.current(), view::consumed);
+        return TimedRows.open(name, values, owner, storage, options.current(), view::consumed);
     }
 
-    private CommittedCache.@Nullable Part cacheOf(CommittedStore committed) {
-        return cache != null && committed.isWorthCaching() ? cache.part() : null;
+    /** Puts a memory tier in front of a storage. */
+    private CommittedStorage tiered(CommittedStorage disk) {
+        // A task that keeps nothing in memory must not lower the budget of the others.
+        StateMemory memory = options.memoryMaxBytes() == 0 ? new StateMemory() : StateMemory.PROCESS;
+        return opened(new TieredStorage(
+                options.taskId(), disk, memory, options.memoryMaxBytes(), options.flushLimits(), Clock.system()));
     }
 
     private OpenStore open(
@@ -256,7 +261,7 @@ final class StoreAssembly {
                     }
                 }
             }
-            storage = opened(PersistentStorageProvider.installed()
+            storage = tiered(PersistentStorageProvider.installed()
                     .open(
                             options.taskId(),
                             options.directory(),

@@ -282,6 +282,26 @@ public final class TaskStores implements AutoCloseable {
         }
     }
 
+    /** Returns whether {@link #prefetch} is worth calling: a store that is being read is not wholly in memory. */
+    public boolean wantsPrefetch() {
+        for (OpenStore store : stores.values()) {
+            if (store.bytes().prefetcher().isWanted()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Reads the state of the next input records from disk in one batch. Call it when the previous ones are processed.
+     *
+     * @param recordKeys the records' serialized keys, without null keys
+     */
+    public void prefetch(List<byte[]> recordKeys) {
+        owner.check();
+        stores.values().forEach(store -> store.bytes().prefetcher().offer(recordKeys));
+    }
+
     /** Returns whether the open transaction wrote to a store. */
     public boolean hasChanges() {
         for (OpenStore store : stores.values()) {

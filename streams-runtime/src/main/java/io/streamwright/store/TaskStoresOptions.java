@@ -15,7 +15,7 @@ import java.util.List;
  * @param stores the stores
  * @param current what is known of the record in work; asked at each write
  * @param context what stores may know of their task; default serdes come from it
- * @param cacheMaxBytes how many bytes of committed values are kept on the heap, over all stores; 0 for none
+ * @param memoryMaxBytes the process's budget for committed state on the heap; 0 writes this task's commits straight to disk
  * @param flushLimits when committed state goes to disk
  */
 public record TaskStoresOptions(
@@ -24,14 +24,14 @@ public record TaskStoresOptions(
         List<TaskStore> stores,
         RecordInWork current,
         StateStoreContext context,
-        long cacheMaxBytes,
+        long memoryMaxBytes,
         FlushLimits flushLimits) {
 
     public TaskStoresOptions {
         stores = List.copyOf(stores);
-        if (cacheMaxBytes < 0) {
+        if (memoryMaxBytes < 0) {
             throw new IllegalArgumentException(
-                    "cache of task " + taskId + " cannot have a negative size: " + cacheMaxBytes);
+                    "state memory of task " + taskId + " cannot have a negative size: " + memoryMaxBytes);
         }
     }
 
@@ -42,7 +42,7 @@ public record TaskStoresOptions(
             List<TaskStore> stores,
             RecordInWork current,
             StateStoreContext context,
-            long cacheMaxBytes) {
-        this(taskId, directory, stores, current, context, cacheMaxBytes, FlushLimits.DEFAULT);
+            long memoryMaxBytes) {
+        this(taskId, directory, stores, current, context, memoryMaxBytes, FlushLimits.DEFAULT);
     }
 }

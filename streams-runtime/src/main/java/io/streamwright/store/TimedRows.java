@@ -49,15 +49,14 @@ final class TimedRows extends TransactionalStore {
             ValueLayout values,
             Owner owner,
             CommittedStorage storage,
-            CommittedCache.@Nullable Part cache,
             RecordInWork current,
             Supplier<Map<TopicPartition, Long>> consumed) {
-        super(name, owner, storage.store(name), cache, current, consumed);
+        super(name, owner, storage.store(name), current, consumed);
         this.name = name;
         this.values = values;
         this.index = RowTime.indexOf(name);
         this.storage = storage;
-        this.times = new TransactionalStore(index, owner, storage.store(index), null, current, consumed);
+        this.times = new TransactionalStore(index, owner, storage.store(index), current, consumed);
     }
 
     /**
@@ -67,7 +66,6 @@ final class TimedRows extends TransactionalStore {
      * @param values how they lie: with their timestamps
      * @param owner who may use it
      * @param storage where both lie
-     * @param cache of committed rows; null if there is none
      * @param current date of the record in work
      * @param consumed what the task has committed of its inputs
      */
@@ -76,10 +74,9 @@ final class TimedRows extends TransactionalStore {
             ValueLayout values,
             Owner owner,
             CommittedStorage storage,
-            CommittedCache.@Nullable Part cache,
             RecordInWork current,
             Supplier<Map<TopicPartition, Long>> consumed) {
-        TimedRows rows = new TimedRows(name, values, owner, storage, cache, current, consumed);
+        TimedRows rows = new TimedRows(name, values, owner, storage, current, consumed);
         OptionalLong position = storage.position(name);
         boolean isLogged = position.isPresent() && position.getAsLong() != StoreUpdate.NO_POSITION;
         if (position.isPresent() && !(isLogged && position.equals(storage.position(rows.index)))) {

@@ -30,14 +30,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owner: the worker that owns the task.
  */
-public sealed class TransactionalStore implements StoreBytes permits TimedRows, TransactionalStore.Bounded {
+public class TransactionalStore implements StoreBytes {
     private final String name;
     private final Owner owner;
     private final CommittedStore committed;
-    private final CommittedCache.@Nullable Part cache;
+
     private final RecordInWork current;
     private final Supplier<Map<TopicPartition, Long>> consumed;
     private final OpenIterators iterators;
+    private final Prefetcher prefetcher;
     private Overlay open = new Overlay();
     /** What was written by a transaction whose commit is not decided; null if there is none. */
     private @Nullable Overlay committing;
@@ -64,7 +65,6 @@ public sealed class TransactionalStore implements StoreBytes permits TimedRows, 
             String name,
             Owner owner,
             CommittedStore committed,
-            CommittedCache.@Nullable Part cache,
             RecordInWork current,
             Supplier<Map<TopicPartition, Long>> consumed) {
         this.consumed = consumed;
@@ -72,7 +72,7 @@ public sealed class TransactionalStore implements StoreBytes permits TimedRows, 
         this.iterators = new OpenIterators(name);
         this.owner = owner;
         this.committed = committed;
-        this.cache = cache;
+        this.prefetcher = new Prefetcher(committed);
         this.current = current;
     }
 
@@ -90,6 +90,7 @@ public sealed class TransactionalStore implements StoreBytes permits TimedRows, 
                 return write.value();
             }
         }
+        prefetcher.read(key);
         return committedValue(key);
     }
 
@@ -100,16 +101,11 @@ public sealed class TransactionalStore implements StoreBytes permits TimedRows, 
 
     /** Returns the committed value of a key, whatever the transactions wrote; null if there is none. */
     public byte @Nullable [] committedValue(Bytes key) {
-        if (cache == null) {
-            return committed.get(key);
-        }
-        CommittedCache.Slot slot = cache.find(key);
-        if (slot != null) {
-            return slot.value();
-        }
-        byte[] value = committed.get(key);
-        cache.put(key, value);
-        return value;
+        return committed.get(key);
+    }
+
+    Prefetcher prefetcher() {
+        return prefetcher;
     }
 
     @Override
@@ -280,7 +276,7 @@ public sealed class TransactionalStore implements StoreBytes permits TimedRows, 
     /** Makes the open transaction the committing one. */
     void seal() {
         committing = open;
-        open = new Overlay();
+        open = new Overlay(open.size());
     }
 
     /** Lets open iterators keep what they see; called before the committed entries change. */
@@ -292,17 +288,13 @@ public sealed class TransactionalStore implements StoreBytes permits TimedRows, 
 
     /** Forgets the committing transaction after its changes have become the committed entries. */
     void afterCommit() {
-        if (cache != null && committing != null) {
-            committing.forEach(cache::put);
-        }
+
         committing = null;
     }
 
-    /** Forgets cached values after committed entries were written from elsewhere. */
+    /** Called after a restore has changed the committed entries. */
     void afterRestore() {
-        if (cache != null) {
-            cache.clear();
-        }
+
         if (follower != null) {
             follower.restored();
         }
@@ -365,7 +357,7 @@ public sealed class TransactionalStore implements StoreBytes permits TimedRows, 
                 int maxEntries,
                 RecordInWork current,
                 Supplier<Map<TopicPartition, Long>> consumed) {
-            super(name, owner, committed, null, current, consumed);
+            super(name, owner, committed, current, consumed);
             this.recency = new Recency(maxEntries);
         }
 

@@ -82,7 +82,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
                         stores(locations, builders),
                         cursor,
                         new StoreContext(environment, cursor),
-                        0))); // what one loop writes is read by others, past any cache
+                        settings.stateMemoryMaxBytes())));
         try {
             for (SubTopology part : parts) {
                 String store = storeOf(part);

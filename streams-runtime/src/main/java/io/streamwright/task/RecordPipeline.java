@@ -107,7 +107,7 @@ final class RecordPipeline implements TransactionParticipant {
                         definition.stores(),
                         cursor,
                         new StoreContext(environment, cursor),
-                        settings.cacheMaxBytes())));
+                        settings.stateMemoryMaxBytes())));
         try {
             this.transaction = transactions.apply(context.stores(), this);
             Output output = new TransactionOutput(transaction::append, partitionCount);

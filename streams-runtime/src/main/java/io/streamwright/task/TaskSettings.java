@@ -11,7 +11,7 @@ import io.streamwright.task.fault.RecordHandlers;
  * @param uncommittedMaxBytes how much its stores may hold uncommitted before it commits early; negative: no limit
  * @param maxIdleMs value of {@code max.task.idle.ms}
  * @param maxBufferedRecords how many records of a partition may wait before it is paused
- * @param cacheMaxBytes how many bytes of committed values its stores keep on the heap
+ * @param stateMemoryMaxBytes the process's budget for committed state on the heap
  * @param defaultExtractor for sources that name no timestamp extractor
  * @param handlers decide about single records that fail
  */
@@ -21,7 +21,7 @@ public record TaskSettings(
         long uncommittedMaxBytes,
         long maxIdleMs,
         int maxBufferedRecords,
-        long cacheMaxBytes,
+        long stateMemoryMaxBytes,
         TimestampExtractor defaultExtractor,
         RecordHandlers handlers) {
 
@@ -34,7 +34,7 @@ public record TaskSettings(
                 uncommittedMaxBytes < 0 ? uncommittedMaxBytes : uncommittedMaxBytes / shares,
                 maxIdleMs,
                 maxBufferedRecords,
-                cacheMaxBytes / shares,
+                stateMemoryMaxBytes,
                 defaultExtractor,
                 handlers);
     }

@@ -24,12 +24,12 @@ import org.apache.kafka.common.utils.Bytes;
 /** Opens the stores of one task again and again, and plays the transaction around them. Owner: the test's thread. */
 final class TaskSetup {
     static final TaskId TASK = new TaskId(0, 1);
-    static final FlushLimits TINY_FLUSH_LIMITS = new FlushLimits(64 << 10, 16 << 10, 50);
+    static final FlushLimits TINY_FLUSH_LIMITS = new FlushLimits(64 << 10, 16 << 10, 50, 0);
 
     private final Path directory;
     private final List<TaskStore> stores = new ArrayList<>();
     private FlushLimits flushLimits = FlushLimits.DEFAULT;
-    private long cacheMaxBytes = 1 << 20;
+    private long memoryMaxBytes = 1 << 20;
     private TestContext context;
     /** Date of the record in work. */
     long timestamp = 7;
@@ -59,8 +59,8 @@ final class TaskSetup {
         return this;
     }
 
-    TaskSetup cacheMaxBytes(long bytes) {
-        cacheMaxBytes = bytes;
+    TaskSetup memoryMaxBytes(long bytes) {
+        memoryMaxBytes = bytes;
         return this;
     }
 
@@ -103,7 +103,7 @@ final class TaskSetup {
 
     TaskStores open() {
         return TaskStores.open(
-                new TaskStoresOptions(TASK, directory, stores, recordInWork, context, cacheMaxBytes, flushLimits));
+                new TaskStoresOptions(TASK, directory, stores, recordInWork, context, memoryMaxBytes, flushLimits));
     }
 
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The test asks for what it has built.

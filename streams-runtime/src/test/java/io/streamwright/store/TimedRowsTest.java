@@ -27,7 +27,7 @@ final class TimedRowsTest {
     private final CountingStorage storage = new CountingStorage();
 
     private TimedRows open() {
-        return TimedRows.open(STORE, ValueLayout.TIMESTAMPED, new Owner("test"), storage, null, () -> 0, Map::of);
+        return TimedRows.open(STORE, ValueLayout.TIMESTAMPED, new Owner("test"), storage, () -> 0, Map::of);
     }
 
     private static Bytes key(int number) {
@@ -137,11 +137,6 @@ final class TimedRowsTest {
                 @Override
                 public boolean hasSnapshotIterators() {
                     return store.hasSnapshotIterators();
-                }
-
-                @Override
-                public boolean isWorthCaching() {
-                    return store.isWorthCaching();
                 }
 
                 @Override

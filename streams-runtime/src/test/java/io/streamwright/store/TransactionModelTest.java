@@ -86,10 +86,10 @@ final class TransactionModelTest {
         check(StoreLocation.IN_MEMORY, 1 << 20, steps);
     }
 
-    private static void check(StoreLocation location, long cacheMaxBytes, List<Step> steps) throws IOException {
+    private static void check(StoreLocation location, long memoryMaxBytes, List<Step> steps) throws IOException {
         Path directory = Files.createTempDirectory("store-model");
         TaskSetup setup = new TaskSetup(directory)
-                .cacheMaxBytes(cacheMaxBytes)
+                .memoryMaxBytes(memoryMaxBytes)
                 .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)
                 .logged(TaskSetup.bytes(location, STORE));
         try (Run run = new Run(setup, location == StoreLocation.PERSISTENT)) {

@@ -19,6 +19,9 @@ public interface CommittedStorage extends AutoCloseable {
     /** Writes all updates, entries and positions, or none of them. */
     void write(List<StoreUpdate> updates);
 
+    /** Starts making the writes so far survive a crash, if the storage can; does not wait for it. */
+    default void flush() {}
+
     /** Empties a store and sets its position to zero, for a restore from the start. */
     void reset(String name);
 

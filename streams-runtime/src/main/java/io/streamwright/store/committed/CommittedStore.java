@@ -1,13 +1,11 @@
 package io.streamwright.store.committed;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The committed entries of one store.
- *
- * <p>Owner: the worker that owns the task, but for {@link #snapshot}.
- */
+/** The committed entries of one store. Any thread may read them. */
 public interface CommittedStore {
 
     /** Returns the value of a key; null if there is none. */
@@ -27,8 +25,20 @@ public interface CommittedStore {
     /** Returns whether an open iterator goes on to see the store as of its opening when something is written. */
     boolean hasSnapshotIterators();
 
-    /** Returns whether reading costs more than a look-up in memory. */
-    boolean isWorthCaching();
+    /** Returns the values of several keys, in their order; null for an absent key. */
+    default List<byte @Nullable []> getAll(List<Bytes> keys) {
+        List<byte @Nullable []> values = new ArrayList<>();
+        keys.forEach(key -> values.add(get(key)));
+        return values;
+    }
+
+    /** Returns whether {@link #prefetch} can save disk reads. */
+    default boolean benefitsFromPrefetch() {
+        return false;
+    }
+
+    /** Brings keys that are about to be read into memory. */
+    default void prefetch(List<byte[]> keys) {}
 
     /**
      * Takes the entries as they are now, for another thread to read while the owner goes on.

@@ -1,22 +1,33 @@
 package io.streamwright.store.committed;
 
 /**
- * How much committed state may be in memory only, which bounds what a restart restores after the process was killed.
- * Immutable.
+ * When a task flushes committed state to disk. This bounds how much of the changelog a restart replays after a crash.
  *
- * @param writeBufferBytes size at which a store's write buffer is flushed
- * @param flushAfterBytes committed bytes of a task after which a flush is asked for
- * @param flushAfterRecords committed records of a task after which a flush is asked for
+ * <p>A flush is due once the task has committed a number of records or bytes. A busy task defers it for a while, so that
+ * repeated changes of a key are written once.
+ *
+ * @param writeBufferBytes size of a store's write buffer in RocksDB
+ * @param flushAfterBytes committed bytes after which a flush is due
+ * @param flushAfterRecords committed records after which a flush is due
+ * @param maxDeferralMs time since the previous flush until which a due flush may be deferred
  */
-public record FlushLimits(long writeBufferBytes, long flushAfterBytes, long flushAfterRecords) {
+public record FlushLimits(long writeBufferBytes, long flushAfterBytes, long flushAfterRecords, long maxDeferralMs) {
+    /** A restart replays ten seconds of work or 20,000 records per task, whichever is more, but at most a million records. */
+    public static final FlushLimits DEFAULT = new FlushLimits(16L << 20, 8L << 20, 20_000, 10_000);
 
-    /** Some thousands of records to restore, and few enough flushes that merging them costs little. */
-    public static final FlushLimits DEFAULT = new FlushLimits(16L << 20, 8L << 20, 20_000);
+    /** At this multiple of the limits a flush is no longer deferred. */
+    private static final int MAX_DEFERRED_FACTOR = 50;
 
     public FlushLimits {
         if (writeBufferBytes < 1 || flushAfterBytes < 1 || flushAfterRecords < 1) {
             throw new IllegalArgumentException("flush limits must be positive: writeBufferBytes=" + writeBufferBytes
                     + " flushAfterBytes=" + flushAfterBytes + " flushAfterRecords=" + flushAfterRecords);
         }
+    }
+
+    /** Returns whether this much unflushed state has to be flushed now. */
+    public boolean isReached(long bytes, long records, boolean mayDefer) {
+        int factor = mayDefer ? MAX_DEFERRED_FACTOR : 1;
+        return bytes / factor >= flushAfterBytes || records / factor >= flushAfterRecords;
     }
 }

@@ -89,11 +89,6 @@ public final class InMemoryStorage implements CommittedStorage {
         }
 
         @Override
-        public boolean isWorthCaching() {
-            return false;
-        }
-
-        @Override
         public CommittedSnapshot snapshot() {
             return tree;
         }

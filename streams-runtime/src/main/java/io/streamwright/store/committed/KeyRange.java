@@ -63,6 +63,12 @@ public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
         return (start == null || start.compareTo(key) <= 0) && (end == null || key.compareTo(end) < 0);
     }
 
+    /** Returns whether the bounds of another range lie within these. */
+    public boolean encloses(KeyRange other) {
+        return (start == null || (other.start != null && start.compareTo(other.start) <= 0))
+                && (end == null || (other.end != null && other.end.compareTo(end) <= 0));
+    }
+
     /** Returns whether no key can be inside. */
     public boolean isEmpty() {
         return start != null && end != null && start.compareTo(end) >= 0;

@@ -138,11 +138,6 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
     }
 
     @Override
-    public boolean isWorthCaching() {
-        return true;
-    }
-
-    @Override
     public CommittedSnapshot snapshot() {
         return new Latest();
     }

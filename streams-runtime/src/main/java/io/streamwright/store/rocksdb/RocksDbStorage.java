@@ -36,27 +36,25 @@ import org.slf4j.LoggerFactory;
  * positions are written in one batch, and a flush takes all column families as of the same batch ({@code atomic_flush}). What a
  * restart finds is therefore the state after some batch, positions included; the changelog holds the rest.
  *
- * <p>Owner: the worker that owns the task. RocksDB flushes and compacts on threads of its own.
+ * <p>One thread writes at a time; the memory tier in front ensures that. RocksDB flushes and compacts on threads of its own.
  */
 final class RocksDbStorage implements CommittedStorage {
     private static final Logger LOG = LoggerFactory.getLogger(RocksDbStorage.class);
     private static final String DATABASE = "rocksdb";
-    private static final String BUFFERS_WAITING = "rocksdb.num-immutable-mem-table";
 
     private final DirectoryLock lock;
     private final ColumnFamilies families;
-    private final FlushLimits limits;
+
     private final Map<String, StoreLayout> layouts = new HashMap<>();
     private final Map<String, RocksDbStore> stores = new HashMap<>();
     private final Map<String, Long> positions = new HashMap<>();
-    private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
-    private long unflushedBytes;
-    private long unflushedRecords;
+    /** Batches are sorted, so each insertion starts its search at the previous one. */
+    private final WriteOptions withoutLog =
+            new WriteOptions().setDisableWAL(true).setMemtableInsertHintPerBatch(true);
 
-    private RocksDbStorage(DirectoryLock lock, ColumnFamilies families, FlushLimits limits) {
+    private RocksDbStorage(DirectoryLock lock, ColumnFamilies families) {
         this.lock = lock;
         this.families = families;
-        this.limits = limits;
     }
 
     static RocksDbStorage open(
@@ -76,7 +74,7 @@ final class RocksDbStorage implements CommittedStorage {
                             + "changelogs",
                     e);
         }
-        RocksDbStorage storage = new RocksDbStorage(lock, families, limits);
+        RocksDbStorage storage = new RocksDbStorage(lock, families);
         try {
             stores.forEach(store -> storage.add(taskId, store));
         } catch (RuntimeException e) {
@@ -180,7 +178,7 @@ final class RocksDbStorage implements CommittedStorage {
                 update.changes().forEach((key, value) -> add(batch, store, key, value));
                 putPosition(batch, update.store(), update.position());
             }
-            write(batch);
+            families.database().write(withoutLog, batch);
         } catch (RocksDBException e) {
             throw named(updates.get(0).store()).failed("write a commit", e);
         }
@@ -218,27 +216,21 @@ final class RocksDbStorage implements CommittedStorage {
                 StorePosition.of(layout, position).toBytes());
     }
 
-    private void write(WriteBatch batch) throws RocksDBException {
-        families.database().write(withoutLog, batch);
-        unflushedBytes += batch.getDataSize();
-        unflushedRecords += batch.count();
-        if (unflushedBytes >= limits.flushAfterBytes() || unflushedRecords >= limits.flushAfterRecords()) {
-            requestFlush();
-        }
+    @Override
+    public void flush() {
+        flush(false);
     }
 
-    /** Asks for a flush and does not wait for it; not while one is at work, which the next write will notice. */
-    private void requestFlush() throws RocksDBException {
-        // Every batch writes a position: the buffers of that family wait as long as those of any other.
-        if (families.database().getLongProperty(families.positions(), BUFFERS_WAITING) > 0) {
-            return;
+    private void flush(boolean waits) {
+        RocksDB database = families.database();
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(waits).setAllowWriteStall(true)) {
+            database.flush(options, families.all());
+        } catch (RocksDBException e) {
+            throw new ProcessorStateException(
+                    "cannot flush the state in " + database.getName() + ": " + e.getMessage()
+                            + "; the next start restores what is missing from the changelogs",
+                    e);
         }
-        // Allowing a stall means not to wait until there can be none; the check above has excluded it.
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
-            families.database().flush(options, families.all());
-        }
-        unflushedBytes = 0;
-        unflushedRecords = 0;
     }
 
     /** Deletes all entries and sets the position to zero, in one batch: a crash leaves the old or the empty store. */
@@ -248,7 +240,7 @@ final class RocksDbStorage implements CommittedStorage {
         try (WriteBatch batch = new WriteBatch()) {
             drop(batch, store, KeyRange.ALL);
             putPosition(batch, name, 0);
-            write(batch);
+            families.database().write(withoutLog, batch);
         } catch (RocksDBException e) {
             throw store.failed("empty the store", e);
         }
@@ -257,14 +249,8 @@ final class RocksDbStorage implements CommittedStorage {
 
     @Override
     public void close() {
-        RocksDB database = families.database();
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
-            database.flush(options, families.all());
-        } catch (RocksDBException e) {
-            throw new ProcessorStateException(
-                    "cannot flush the state in " + database.getName() + ": " + e.getMessage()
-                            + "; the next start restores what is missing from the changelogs",
-                    e);
+        try {
+            flush(true);
         } finally {
             release();
         }

@@ -1,10 +1,14 @@
 package io.streamwright.store.rocksdb;
 
+import com.google.common.collect.Lists;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -70,8 +74,21 @@ final class RocksDbStore implements CommittedStore {
     }
 
     @Override
-    public boolean isWorthCaching() {
-        return true;
+    public List<byte @Nullable []> getAll(List<Bytes> keys) {
+        List<byte @Nullable []> values = new ArrayList<>(keys.size());
+        try {
+            values.addAll(database.multiGetAsList(
+                    Collections.nCopies(keys.size(), family), Lists.transform(keys, Bytes::get)));
+        } catch (RocksDBException e) {
+            throw failed("read", e);
+        }
+        for (int index = 0; index < keys.size(); index++) {
+            // The Java binding returns null for a failed read too. A single read tells that apart from an absent key.
+            if (values.get(index) == null) {
+                values.set(index, get(keys.get(index)));
+            }
+        }
+        return values;
     }
 
     @Override

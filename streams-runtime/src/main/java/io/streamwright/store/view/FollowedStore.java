@@ -15,14 +15,12 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One store for another loop of the application, which looks into it for every record: each look-up, and each iterator, sees what is
- * committed when it is made.
+ * A global store as a worker reads it: each look-up and each iterator sees the last commit at the time of the call.
  *
- * <p>Why reading needs no lock: RocksDB may be read by any thread while one writes, and shows a batch as a whole; in memory, a commit
- * makes another tree the current one; a store that the program brought is locked at each call. What is not committed lies in the writer's
- * overlays, which are not looked at. And the storage is closed when no other loop runs any more.
+ * <p>Any thread may read committed state, and the writer's uncommitted overlays are not consulted. The storage is closed only after
+ * all workers have stopped.
  *
- * <p>Owner: the loop that reads, the first thread that does; {@link #shut} is for who closes the storage.
+ * <p>Owner: the first thread that reads; {@link #shut} is called by the thread that closes the storage.
  */
 final class FollowedStore implements StoreBytes {
     private final String name;

@@ -2,7 +2,7 @@ package io.streamwright.store.window;
 
 import io.streamwright.store.committed.StoreInvariantException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.List;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +28,8 @@ public record WindowHeader(
 
     private static final int SIZE = 3 * Long.BYTES + Integer.BYTES + 2;
     private static final long NONE_MS = -1;
+    private static final List<KeyForm> FORMS = List.of(KeyForm.values());
+    private static final List<WindowLayout.Order> ORDERS = List.of(WindowLayout.Order.values());
 
     /** Returns what a new store begins with. */
     static WindowHeader fresh(long segmentIntervalMs, KeyForm form, WindowLayout.Order order) {
@@ -49,17 +51,18 @@ public record WindowHeader(
                 bytes.getLong(),
                 bytes.getInt(),
                 bytes.getLong(),
-                constant(KeyForm.values(), KeyForm::code, bytes.get()),
-                constant(WindowLayout.Order.values(), WindowLayout.Order::code, bytes.get()));
+                constant(FORMS, KeyForm::code, bytes.get()),
+                constant(ORDERS, WindowLayout.Order::code, bytes.get()));
     }
 
-    private static <E> E constant(E[] values, ToIntFunction<E> code, byte stored) {
-        return Arrays.stream(values)
-                .filter(value -> code.applyAsInt(value) == stored)
-                .findFirst()
-                .orElseThrow(() -> new StoreInvariantException(
-                        "a store of windows was written by a later version: it is of kind " + stored + ", and those of "
-                                + Arrays.toString(values) + " are known: reset the application, or go back"));
+    private static <E> E constant(List<E> values, ToIntFunction<E> code, byte stored) {
+        for (int index = 0; index < values.size(); index++) {
+            if (code.applyAsInt(values.get(index)) == stored) {
+                return values.get(index);
+            }
+        }
+        throw new StoreInvariantException("a store of windows was written by a later version: it is of kind " + stored
+                + ", and those of " + values + " are known: reset the application, or go back");
     }
 
     /** Returns the stored bytes. */

@@ -1,0 +1,200 @@
+package io.streamwright.store.memory;
+
+import io.streamwright.store.committed.KeyHash;
+import io.streamwright.store.committed.KeyRange;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Entries packed into large byte arrays, so that the garbage collector has no object per entry to trace.
+ *
+ * <pre>
+ * entry:    state (1), referenced (1), key length (4), value length or -1 for a tombstone (4), key, value
+ * address:  chunk number (16 bits), offset in the chunk (16 bits)
+ * </pre>
+ *
+ * <p>Space is never reused; the live entries are copied to a new arena instead. Not thread-safe.
+ */
+final class EntryArena {
+    /** The address of no entry. Chunk numbers start at 1. */
+    static final int NONE = 0;
+
+    /** State of an entry that is on disk, or in the batch that is being written. */
+    static final byte CLEAN = 0;
+    /** State of an entry that still has to be written to disk. */
+    static final byte DIRTY = 1;
+    /** State of an entry that was replaced by one at another address. */
+    static final byte REPLACED = 2;
+
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+    private static final int REFERENCED = 1;
+    private static final int KEY_LENGTH = 2;
+    private static final int VALUE_LENGTH = 6;
+    private static final int HEADER_BYTES = 10;
+    private static final int TOMBSTONE = -1;
+    private static final int OFFSET_BITS = 16;
+    private static final int MIN_CHUNK_BYTES = 256;
+    private static final int MAX_CHUNK_BYTES = 1 << OFFSET_BITS;
+    private static final int MAX_CHUNKS = 1 << (Integer.SIZE - OFFSET_BITS);
+
+    private byte[][] chunks = {new byte[0]};
+    private int[] filled = {0};
+    private int lastChunk;
+    private long bytes;
+
+    /** Copies an entry in and returns its address; a null value makes a tombstone. */
+    int append(byte[] key, byte @Nullable [] value) {
+        int address = allocate(HEADER_BYTES + key.length + (value == null ? 0 : value.length));
+        byte[] chunk = chunk(address);
+        INTS.set(chunk, offset(address) + KEY_LENGTH, key.length);
+        INTS.set(chunk, offset(address) + VALUE_LENGTH, value == null ? TOMBSTONE : value.length);
+        System.arraycopy(key, 0, chunk, keyStart(address), key.length);
+        if (value != null) {
+            System.arraycopy(value, 0, chunk, keyStart(address) + key.length, value.length);
+        }
+        return address;
+    }
+
+    /** Copies an entry of another arena, with its flags, and returns the new address. */
+    int append(EntryArena source, int sourceAddress) {
+        int size = source.sizeBytes(sourceAddress);
+        int address = allocate(size);
+        System.arraycopy(source.chunk(sourceAddress), offset(sourceAddress), chunk(address), offset(address), size);
+        return address;
+    }
+
+    private int allocate(int size) {
+        if (size > chunks[lastChunk].length - filled[lastChunk]) {
+            if (lastChunk + 1 == MAX_CHUNKS) {
+                throw new IllegalStateException("one commit brought a store to " + bytes
+                        + " bytes in memory, the most it can hold: lower statestore.uncommitted.max.bytes");
+            }
+            if (++lastChunk == chunks.length) {
+                chunks = Arrays.copyOf(chunks, 2 * lastChunk);
+                filled = Arrays.copyOf(filled, 2 * lastChunk);
+            }
+            int usual = (int) Math.min(MAX_CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, bytes / 4));
+            chunks[lastChunk] = new byte[Math.max(size, usual)];
+            bytes += chunks[lastChunk].length;
+        }
+        int address = (lastChunk << OFFSET_BITS) | filled[lastChunk];
+        filled[lastChunk] += size;
+        return address;
+    }
+
+    /** Replaces a value in place; returns false, and changes nothing, if the new value has another length. */
+    boolean overwrite(int address, byte @Nullable [] value) {
+        if (value == null) {
+            return isTombstone(address);
+        }
+        if (value.length != valueLength(address)) {
+            return false;
+        }
+        System.arraycopy(value, 0, chunk(address), keyEnd(address), value.length);
+        return true;
+    }
+
+    /** Visits the entries that were not replaced, oldest first. */
+    void forEach(IntConsumer visitor) {
+        for (int chunk = 1; chunk <= lastChunk; chunk++) {
+            int offset = 0;
+            while (offset < filled[chunk]) {
+                int address = (chunk << OFFSET_BITS) | offset;
+                offset += sizeBytes(address);
+                if (state(address) != REPLACED) {
+                    visitor.accept(address);
+                }
+            }
+        }
+    }
+
+    /** Returns a copy of the key. */
+    byte[] key(int address) {
+        return Arrays.copyOfRange(chunk(address), keyStart(address), keyEnd(address));
+    }
+
+    /** Returns a copy of the value; null for a tombstone. */
+    byte @Nullable [] value(int address) {
+        int start = keyEnd(address);
+        int length = valueLength(address);
+        return length == TOMBSTONE ? null : Arrays.copyOfRange(chunk(address), start, start + length);
+    }
+
+    boolean isTombstone(int address) {
+        return valueLength(address) == TOMBSTONE;
+    }
+
+    /** Compares the entry's key with another key, as unsigned bytes. */
+    int compareKey(int address, byte[] key) {
+        return Arrays.compareUnsigned(chunk(address), keyStart(address), keyEnd(address), key, 0, key.length);
+    }
+
+    boolean isIn(int address, KeyRange range) {
+        return (range.start() == null || compareKey(address, range.start().get()) >= 0)
+                && (range.end() == null || compareKey(address, range.end().get()) < 0);
+    }
+
+    int keyHash(int address) {
+        return KeyHash.of(chunk(address), keyStart(address), keyEnd(address));
+    }
+
+    int keyLength(int address) {
+        return (int) INTS.get(chunk(address), offset(address) + KEY_LENGTH);
+    }
+
+    /** Returns one byte of the key, unsigned. */
+    int keyByte(int address, int index) {
+        return chunk(address)[keyStart(address) + index] & 0xFF;
+    }
+
+    byte state(int address) {
+        return chunk(address)[offset(address)];
+    }
+
+    void state(int address, byte state) {
+        chunk(address)[offset(address)] = state;
+    }
+
+    /** Returns whether the entry was read since the last eviction. */
+    boolean isReferenced(int address) {
+        return chunk(address)[offset(address) + REFERENCED] != 0;
+    }
+
+    /** Concurrent readers may set the flag: it has a byte of its own, and they all write the same value. */
+    void referenced(int address, boolean referenced) {
+        chunk(address)[offset(address) + REFERENCED] = (byte) (referenced ? 1 : 0);
+    }
+
+    int sizeBytes(int address) {
+        return HEADER_BYTES + keyLength(address) + Math.max(0, valueLength(address));
+    }
+
+    /** Returns the size of all chunks. */
+    long bytes() {
+        return bytes;
+    }
+
+    private int valueLength(int address) {
+        return (int) INTS.get(chunk(address), offset(address) + VALUE_LENGTH);
+    }
+
+    private int keyEnd(int address) {
+        return keyStart(address) + keyLength(address);
+    }
+
+    private static int keyStart(int address) {
+        return offset(address) + HEADER_BYTES;
+    }
+
+    private byte[] chunk(int address) {
+        return chunks[address >>> OFFSET_BITS];
+    }
+
+    private static int offset(int address) {
+        return address & (MAX_CHUNK_BYTES - 1);
+    }
+}

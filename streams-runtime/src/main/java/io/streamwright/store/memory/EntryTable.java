@@ -1,0 +1,232 @@
+package io.streamwright.store.memory;
+
+import io.streamwright.store.committed.KeyHash;
+import io.streamwright.store.committed.KeyRange;
+import java.util.Arrays;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A hash table of packed entries that tracks which of them are dirty.
+ *
+ * <p>Entries are never removed one by one: a deletion is a tombstone, and {@link #copy} builds a table without the
+ * unwanted entries. The key order is built for the first scan, so stores that are read by key alone do not pay for it.
+ *
+ * <p>Not thread-safe, but any number of threads may call {@link #find} while none writes.
+ */
+final class EntryTable {
+    private static final int MIN_SLOTS = 8;
+
+    private final EntryArena arena = new EntryArena();
+
+    /** Open addressing with linear probing. A slot holds the key's hash above the entry's address; 0 is free. */
+    private long[] slots = new long[MIN_SLOTS];
+
+    private int entries;
+    private int tombstones;
+    /** Size of the entries that were not replaced. */
+    private long liveBytes;
+    /** Without tombstones, so that a store used as a queue does not scan its deletions. */
+    private @Nullable KeyOrder order;
+    /** Addresses of the dirty entries, and of entries that were dirty when they were replaced. */
+    private int[] dirty = new int[MIN_SLOTS];
+
+    private int dirtyCount;
+    private long dirtyBytes;
+
+    EntryArena arena() {
+        return arena;
+    }
+
+    /** Returns the address of a key's entry, which may be a tombstone; {@link EntryArena#NONE} if there is none. */
+    int find(byte[] key) {
+        return (int) slots[slotOf(key, KeyHash.of(key))];
+    }
+
+    /** Returns the slot that holds a key, or the free slot for it. */
+    private int slotOf(byte[] key, int hash) {
+        int mask = slots.length - 1;
+        for (int slot = hash & mask; ; slot = (slot + 1) & mask) {
+            long found = slots[slot];
+            if (found == 0 || (hashIn(found) == hash && arena.compareKey((int) found, key) == 0)) {
+                return slot;
+            }
+        }
+    }
+
+    /** Sets a value that has to be written to disk; null deletes the key. */
+    void putDirty(byte[] key, byte @Nullable [] value) {
+        int hash = KeyHash.of(key);
+        int slot = slotOf(key, hash);
+        int address = (int) slots[slot];
+        if (address == EntryArena.NONE) {
+            address = insert(slot, hash, key, value);
+        } else if (!arena.overwrite(address, value)) {
+            boolean referenced = arena.isReferenced(address);
+            retire(key, address);
+            address = insert(slot, hash, key, value);
+            arena.referenced(address, referenced);
+        }
+        if (arena.state(address) != EntryArena.DIRTY) {
+            markDirty(address);
+        }
+    }
+
+    /** Adds a value that was read from disk, unless the table has an entry for the key, which is at least as new. */
+    void putClean(byte[] key, byte @Nullable [] value) {
+        int hash = KeyHash.of(key);
+        int slot = slotOf(key, hash);
+        if (slots[slot] == 0) {
+            insert(slot, hash, key, value);
+        }
+    }
+
+    private int insert(int slot, int hash, byte[] key, byte @Nullable [] value) {
+        int address = arena.append(key, value);
+        if (order != null && value != null) {
+            order.insert(key, address);
+        }
+        occupy(slot, hash, address);
+        return address;
+    }
+
+    private void occupy(int slot, int hash, int address) {
+        slots[slot] = ((long) hash << Integer.SIZE) | Integer.toUnsignedLong(address);
+        liveBytes += arena.sizeBytes(address);
+        tombstones += arena.isTombstone(address) ? 1 : 0;
+        if (++entries > slots.length / 4 * 3) {
+            long[] full = slots;
+            slots = new long[2 * full.length];
+            for (long moved : full) {
+                if (moved != 0) {
+                    slots[freeSlot(hashIn(moved))] = moved;
+                }
+            }
+        }
+    }
+
+    private int freeSlot(int hash) {
+        int mask = slots.length - 1;
+        int slot = hash & mask;
+        while (slots[slot] != 0) {
+            slot = (slot + 1) & mask;
+        }
+        return slot;
+    }
+
+    private static int hashIn(long slot) {
+        return (int) (slot >>> Integer.SIZE);
+    }
+
+    private void retire(byte[] key, int address) {
+        if (arena.isTombstone(address)) {
+            tombstones--;
+        } else if (order != null) {
+            order.remove(key);
+        }
+        if (arena.state(address) == EntryArena.DIRTY) {
+            dirtyBytes -= arena.sizeBytes(address);
+        }
+        entries--;
+        liveBytes -= arena.sizeBytes(address);
+        arena.state(address, EntryArena.REPLACED);
+    }
+
+    private void markDirty(int address) {
+        if (dirtyCount == dirty.length) {
+            dirty = Arrays.copyOf(dirty, 2 * dirtyCount);
+        }
+        dirty[dirtyCount++] = address;
+        dirtyBytes += arena.sizeBytes(address);
+        arena.state(address, EntryArena.DIRTY);
+    }
+
+    EntryArena copyDirty() {
+        EntryArena copy = new EntryArena();
+        for (int index = 0; index < dirtyCount; index++) {
+            if (arena.state(dirty[index]) == EntryArena.DIRTY) {
+                copy.append(arena, dirty[index]);
+            }
+        }
+        return copy;
+    }
+
+    void markClean() {
+        for (int index = 0; index < dirtyCount; index++) {
+            if (arena.state(dirty[index]) == EntryArena.DIRTY) {
+                arena.state(dirty[index], EntryArena.CLEAN);
+            }
+        }
+        dirtyCount = 0;
+        dirtyBytes = 0;
+    }
+
+    /** Returns the entries that have a value, in key order. */
+    KeyOrder order() {
+        if (order == null) {
+            KeyOrder built = new KeyOrder(arena);
+            Arrays.stream(KeySort.sorted(arena))
+                    .filter(address -> !arena.isTombstone(address))
+                    .forEach(built::append);
+            order = built;
+        }
+        return order;
+    }
+
+    /** Frees the key order until the next scan. */
+    void forgetOrder() {
+        order = null;
+    }
+
+    /** Returns a table of the entries that pass a filter. Without a key order, the filter sees the oldest entry first. */
+    EntryTable copy(IntPredicate keeps) {
+        EntryTable copy = new EntryTable();
+        if (order != null) {
+            KeyOrder copiedOrder = copy.order();
+            order.scan(KeyRange.ALL, true, address -> {
+                if (keeps.test(address)) {
+                    copiedOrder.append(copy.adopt(arena, address));
+                }
+                return true;
+            });
+        }
+        arena.forEach(address -> {
+            if ((order == null || arena.isTombstone(address)) && keeps.test(address)) {
+                copy.adopt(arena, address);
+            }
+        });
+        return copy;
+    }
+
+    private int adopt(EntryArena source, int sourceAddress) {
+        int address = arena.append(source, sourceAddress);
+        int hash = arena.keyHash(address);
+        occupy(freeSlot(hash), hash, address);
+        if (arena.state(address) == EntryArena.DIRTY) {
+            markDirty(address);
+        }
+        return address;
+    }
+
+    /** Returns the number of entries that have a value. */
+    int values() {
+        return entries - tombstones;
+    }
+
+    long liveBytes() {
+        return liveBytes;
+    }
+
+    long dirtyBytes() {
+        return dirtyBytes;
+    }
+
+    /** Returns the heap that the table takes; 0 if it is empty. */
+    long bytes() {
+        if (entries == 0) {
+            return 0;
+        }
+        long indexes = (long) slots.length * Long.BYTES + (long) dirty.length * Integer.BYTES;
+        return arena.bytes() + indexes + (order == null ? 0 : order.bytes());
+    }
+}

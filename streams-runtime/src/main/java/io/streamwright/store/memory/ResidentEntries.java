@@ -1,0 +1,214 @@
+package io.streamwright.store.memory;
+
+import io.streamwright.store.committed.BytesIterator;
+import io.streamwright.store.committed.CommittedStore;
+import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.StoreUpdate;
+import java.util.Arrays;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.IntPredicate;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of one store's committed state that is in memory.
+ *
+ * <p>Three rules hold:
+ * <ul>
+ *   <li>An entry in memory is the last committed one for its key.
+ *   <li>Every key at or above {@code completeFrom} is in memory if it exists. Scans and absent keys in that range need
+ *       no disk. Window keys start with their time, so the range covers the newest windows.
+ *   <li>For any other key the disk is right, once a dropped range has been written.
+ * </ul>
+ *
+ * <p>Guarded by the lock of the task's storage.
+ */
+final class ResidentEntries {
+    private static final byte[] LOWEST_KEY = {};
+    private static final int MIN_COMPACTED_BYTES = 4 << 10;
+    private static final int LOAD_ENTRIES = 512;
+    private static final int LOAD_BYTES = 256 << 10;
+    /** A store counts as scanned if it had one scan for this many entries since its last eviction. */
+    private static final int ENTRIES_PER_SCAN = 64;
+
+    private final String name;
+
+    private EntryTable table = new EntryTable();
+    /** Null while no range is known to be complete. */
+    private byte @Nullable [] completeFrom;
+
+    private OptionalLong position;
+    private boolean isDirty;
+    /** The range that the next batch deletes before it writes the dirty entries. */
+    private @Nullable KeyRange dropped;
+
+    private long scans;
+
+    ResidentEntries(String name, OptionalLong position) {
+        this.name = name;
+        this.position = position;
+    }
+
+    EntryTable table() {
+        return table;
+    }
+
+    OptionalLong position() {
+        return position;
+    }
+
+    /** Returns whether a commit was applied since the last {@link #markClean}. */
+    boolean isDirty() {
+        return isDirty;
+    }
+
+    /** Returns whether all existing keys from a key upwards are in memory; null stands for the lowest key. */
+    boolean isCompleteFrom(@Nullable Bytes key) {
+        return completeFrom != null
+                && (completeFrom.length == 0 || (key != null && Arrays.compareUnsigned(completeFrom, key.get()) <= 0));
+    }
+
+    /** Scans a complete range, see {@link KeyOrder#scan}. */
+    boolean scan(KeyRange range, boolean forward, IntPredicate visitor) {
+        scans++;
+        return table.order().scan(range, forward, visitor);
+    }
+
+    /** Returns whether a range can be dropped before the previous one is written: a batch drops one range per store. */
+    boolean canDrop(KeyRange range) {
+        return dropped == null || range.encloses(dropped);
+    }
+
+    /** Applies a commit. */
+    void apply(StoreUpdate update) {
+        update.dropped().ifPresent(range -> {
+            compact(address -> !table.arena().isIn(address, range));
+            dropped = range;
+        });
+        update.changes().forEach((key, value) -> table.putDirty(key.get(), value));
+        position = OptionalLong.of(update.position());
+        isDirty = true;
+        if (table.arena().bytes() > Math.max(MIN_COMPACTED_BYTES, 2 * table.liveBytes())) {
+            compact(address -> true);
+        }
+    }
+
+    /** Frees replaced entries, tombstones that are no longer needed, and the entries that a filter refuses. */
+    private void compact(IntPredicate keeps) {
+        table = table.copy(address -> keeps.test(address) && !isRedundantTombstone(address));
+    }
+
+    private boolean isRedundantTombstone(int address) {
+        EntryArena arena = table.arena();
+        return arena.isTombstone(address) && arena.state(address) == EntryArena.CLEAN && isInCompleteRange(address);
+    }
+
+    private boolean isInCompleteRange(int address) {
+        return completeFrom != null && table.arena().compareKey(address, completeFrom) >= 0;
+    }
+
+    /** Returns the unwritten commits as one update, which is sorted on the thread that writes it. */
+    StoreUpdate copyDirty() {
+        EntryArena dirty = table.copyDirty();
+        return new StoreUpdate(name, position.orElseThrow(), Optional.ofNullable(dropped), receiver -> {
+            for (int address : KeySort.sorted(dirty)) {
+                receiver.accept(Bytes.wrap(dirty.key(address)), dirty.value(address));
+            }
+        });
+    }
+
+    void markClean() {
+        table.markClean();
+        dropped = null;
+        isDirty = false;
+    }
+
+    /** Extends the complete range downwards by a few hundred entries. No dropped range may be unwritten. */
+    void loadMore(CommittedStore disk) {
+        KeyRange missing = new KeyRange(null, completeFrom == null ? null : Bytes.wrap(completeFrom));
+        long maxBytes = table.liveBytes() + LOAD_BYTES;
+        try (BytesIterator entries = disk.iterate(missing, false)) {
+            for (int count = 0; entries.isValid(); entries.advance()) {
+                if (count++ == LOAD_ENTRIES || table.liveBytes() > maxBytes) {
+                    return;
+                }
+                table.putClean(entries.key().get(), entries.value());
+                completeFrom = entries.key().get();
+            }
+        }
+        completeFrom = LOWEST_KEY;
+    }
+
+    /** Frees about half of the memory. Everything must be on disk. */
+    void evict() {
+        long keptBytes = table.arena().bytes() / 2;
+        // Small tables consist mostly of unused space. Freeing at least one entry guarantees progress.
+        long excessBytes = Math.max(1, table.liveBytes() - keptBytes);
+        if (scans * ENTRIES_PER_SCAN > table.values()) {
+            evictLowestKeys(excessBytes);
+        } else {
+            evictUnreferenced(excessBytes);
+        }
+        scans = 0;
+    }
+
+    /** Keeps one complete range, since a scan cannot use a range with holes. Tombstones go first. */
+    private void evictLowestKeys(long excessBytes) {
+        EntryArena arena = table.arena();
+        Victims victims = new Victims(excessBytes - bytesOf(arena::isTombstone));
+        table.order();
+        table = table.copy(address -> !arena.isTombstone(address) && !victims.take(address));
+    }
+
+    /** Second chance: the oldest entries that were not read since the last eviction go first. */
+    private void evictUnreferenced(long excessBytes) {
+        EntryArena arena = table.arena();
+        long remainingBytes = excessBytes - bytesOf(this::isRedundantTombstone);
+        long coldBytes = bytesOf(address -> !arena.isReferenced(address) && !isRedundantTombstone(address));
+        Victims cold = new Victims(remainingBytes);
+        Victims hot = new Victims(remainingBytes - coldBytes);
+        table.forgetOrder();
+        table = table.copy(address -> {
+            Victims victims = arena.isReferenced(address) ? hot : cold;
+            arena.referenced(address, false);
+            return !isRedundantTombstone(address) && !victims.take(address);
+        });
+    }
+
+    private long bytesOf(IntPredicate counted) {
+        EntryArena arena = table.arena();
+        LongSummaryStatistics sizes = new LongSummaryStatistics();
+        arena.forEach(address -> sizes.accept(counted.test(address) ? arena.sizeBytes(address) : 0));
+        return sizes.getSum();
+    }
+
+    /** Forgets all entries, after the store on disk was emptied or closed. */
+    void clear(OptionalLong diskPosition) {
+        table = new EntryTable();
+        completeFrom = null;
+        position = diskPosition;
+    }
+
+    /** Takes entries for eviction up to a number of bytes, and shrinks the complete range to exclude them. */
+    private final class Victims {
+        private long wantedBytes;
+
+        Victims(long wantedBytes) {
+            this.wantedBytes = wantedBytes;
+        }
+
+        boolean take(int address) {
+            if (wantedBytes <= 0) {
+                return false;
+            }
+            wantedBytes -= table.arena().sizeBytes(address);
+            if (isInCompleteRange(address)) {
+                byte[] key = table.arena().key(address);
+                completeFrom = Arrays.copyOf(key, key.length + 1);
+            }
+            return true;
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.streamwright.store.memory;
+
+import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A memory budget that stores share. When it is exceeded, the largest store evicts, whichever task it belongs to.
+ *
+ * <p>If applications in one process configure different budgets, the smallest one applies while its stores are open.
+ * Thread-safe.
+ */
+public final class StateMemory {
+    /** The budget of all active tasks and global stores in this process. */
+    public static final StateMemory PROCESS = new StateMemory();
+
+    /** The configured budget of each member. Changed under this object's monitor, together with {@code maxBytes}. */
+    private final Map<Member, Long> members = new ConcurrentHashMap<>();
+
+    private final AtomicLong usedBytes = new AtomicLong();
+    private volatile long maxBytes = Long.MAX_VALUE;
+
+    /** Creates a budget that is separate from the process's. */
+    public StateMemory() {}
+
+    synchronized void join(Member member, long configuredBytes) {
+        members.put(member, configuredBytes);
+        maxBytes = Math.min(maxBytes, configuredBytes);
+    }
+
+    synchronized void leave(Member member) {
+        members.remove(member);
+        maxBytes = members.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
+    }
+
+    void add(long bytes) {
+        usedBytes.addAndGet(bytes);
+    }
+
+    /** Returns the heap that the members' entries take. */
+    public long usedBytes() {
+        return usedBytes.get();
+    }
+
+    /** Returns whether less than a fraction of the budget is used. */
+    boolean isBelow(double fraction) {
+        return usedBytes() < fraction * maxBytes;
+    }
+
+    /** Evicts until the budget is met. The caller must hold no storage lock, since this takes those of other tasks. */
+    void reclaim() {
+        while (usedBytes() > maxBytes) {
+            Member largest = members.keySet().stream()
+                    .max(Comparator.comparingLong(Member::evictableBytes))
+                    .orElse(null);
+            if (largest == null || largest.evictableBytes() == 0) {
+                return;
+            }
+            largest.evict();
+        }
+    }
+
+    /** A store that takes memory. Any thread may call it. */
+    interface Member {
+        long evictableBytes();
+
+        /** Lowers {@link #evictableBytes}. A failure is kept for the store's own task. */
+        void evict();
+    }
+}

@@ -1,0 +1,183 @@
+package io.streamwright.store.memory;
+
+import io.streamwright.loop.Clock;
+import io.streamwright.loop.LastSteps;
+import io.streamwright.processor.TaskId;
+import io.streamwright.store.committed.CommittedStorage;
+import io.streamwright.store.committed.CommittedStore;
+import io.streamwright.store.committed.FlushLimits;
+import io.streamwright.store.committed.StoreUpdate;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts a memory tier in front of the storage of one task: commits go to memory, and reach the disk later in batches.
+ *
+ * <p>The changelog is the write-ahead log. {@link FlushLimits} bounds how much of it a restart replays after a crash.
+ *
+ * <p>Owner: the worker that owns the task. Any thread may read the stores.
+ */
+public final class TieredStorage implements CommittedStorage {
+    /** Bounds the copy that a batch takes, on the heap and in RocksDB. */
+    private static final long MAX_DIRTY_BYTES = 32L << 20;
+
+    private final CommittedStorage disk;
+    private final StateMemory memory;
+    private final long memoryMaxBytes;
+    private final FlushLimits limits;
+    private final Clock clock;
+    private final WriteBehind writeBehind;
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final Map<String, TieredStore> stores = new LinkedHashMap<>();
+
+    private long unflushedBytes;
+    private long unflushedRecords;
+    /** Whether a store without a changelog has changed since the last flush; a crash would lose those changes. */
+    private boolean hasUnloggedChanges;
+
+    private long flushedAtNanos;
+
+    /**
+     * Creates an empty tier.
+     *
+     * @param disk closed with this storage
+     * @param memory the budget to share
+     * @param memoryMaxBytes the size that this task's application has configured for the budget
+     */
+    public TieredStorage(
+            TaskId task,
+            CommittedStorage disk,
+            StateMemory memory,
+            long memoryMaxBytes,
+            FlushLimits limits,
+            Clock clock) {
+        this.disk = disk;
+        this.memory = memory;
+        this.memoryMaxBytes = memoryMaxBytes;
+        this.limits = limits;
+        this.clock = clock;
+        this.writeBehind = new WriteBehind(task, disk);
+        this.flushedAtNanos = clock.nanoTime();
+    }
+
+    @Override
+    public CommittedStore store(String name) {
+        return named(name);
+    }
+
+    private TieredStore named(String name) {
+        TieredStore known = stores.get(name);
+        if (known != null) {
+            return known;
+        }
+        ResidentEntries resident = new ResidentEntries(name, disk.position(name));
+        TieredStore store = new TieredStore(resident, disk.store(name), writeBehind, memory, lock);
+        stores.put(name, store);
+        memory.join(store, memoryMaxBytes);
+        exclusively(() -> {
+            writeBehind.add(resident);
+            store.loadMore();
+        });
+        store.reclaim();
+        return store;
+    }
+
+    @Override
+    public OptionalLong position(String name) {
+        return named(name).position();
+    }
+
+    @Override
+    public void write(List<StoreUpdate> updates) {
+        List<TieredStore> changed =
+                updates.stream().map(update -> named(update.store())).toList();
+        List<StoreUpdate> evaluated = updates.stream().map(this::evaluate).toList();
+        exclusively(() -> {
+            evaluated.forEach(update -> named(update.store()).prepareChange(update.dropped()));
+            writeBehind.applyWhole(
+                    () -> evaluated.forEach(update -> named(update.store()).apply(update)));
+            if (!changed.stream().allMatch(TieredStore::writesBehind)) {
+                writeBehind.writeNow();
+            } else if (isFlushDue()) {
+                flush();
+            }
+        });
+        changed.forEach(TieredStore::reclaim);
+    }
+
+    /** Collects the changes of an update. Computing them may read the stores or fail, so it precedes the first change. */
+    private StoreUpdate evaluate(StoreUpdate update) {
+        List<Bytes> keys = new ArrayList<>();
+        List<byte @Nullable []> values = new ArrayList<>();
+        update.changes().forEach((key, value) -> {
+            keys.add(key);
+            values.add(value);
+            unflushedBytes += key.get().length + (value == null ? 0L : value.length);
+        });
+        unflushedRecords += keys.size();
+        hasUnloggedChanges |= update.position() == StoreUpdate.NO_POSITION;
+        return new StoreUpdate(update.store(), update.position(), update.dropped(), receiver -> {
+            for (int index = 0; index < keys.size(); index++) {
+                receiver.accept(keys.get(index), values.get(index));
+            }
+        });
+    }
+
+    private boolean isFlushDue() {
+        boolean mayDefer = !hasUnloggedChanges
+                && TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - flushedAtNanos) < limits.maxDeferralMs();
+        return limits.isReached(unflushedBytes, unflushedRecords, mayDefer)
+                || writeBehind.dirtyBytes() > MAX_DIRTY_BYTES;
+    }
+
+    @Override
+    public void flush() {
+        exclusively(writeBehind::startFlush);
+        unflushedBytes = 0;
+        unflushedRecords = 0;
+        hasUnloggedChanges = false;
+        flushedAtNanos = clock.nanoTime();
+    }
+
+    @Override
+    public void reset(String name) {
+        TieredStore store = named(name);
+        exclusively(() -> {
+            store.prepareChange(Optional.empty());
+            writeBehind.writeNow();
+            disk.reset(name);
+            store.clear(disk.position(name));
+            store.loadMore();
+        });
+    }
+
+    @Override
+    public void close() {
+        exclusively(() -> LastSteps.take(List.of(writeBehind::close, this::freeMemory, disk::close)));
+    }
+
+    private void freeMemory() {
+        for (TieredStore store : stores.values()) {
+            store.clear(store.position());
+            memory.leave(store);
+        }
+    }
+
+    private void exclusively(Runnable action) {
+        lock.writeLock().lock();
+        try {
+            action.run();
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+}

@@ -1,0 +1,465 @@
+package io.streamwright.store.memory;
+
+import io.streamwright.KeyValue;
+import io.streamwright.store.committed.BytesIterator;
+import io.streamwright.store.committed.CommittedSnapshot;
+import io.streamwright.store.committed.CommittedStore;
+import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.StoreUpdate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one store's committed state from memory where possible, and from disk otherwise.
+ *
+ * <p>Commits change entries in place, so memory holds no old versions. An iterator or snapshot that is still open when
+ * the next commit arrives is first moved to disk, where RocksDB keeps its version.
+ *
+ * <p>Thread-safe. Look-ups take the storage's read lock; everything else takes its write lock.
+ */
+final class TieredStore implements CommittedStore, StateMemory.Member {
+    /** Keeps a store well inside an arena's address space, and bounds the pause of an eviction. */
+    private static final long MAX_STORE_BYTES = 1L << 30;
+
+    private static final int MISSES_PER_LOAD = 16;
+    /** Entries are loaded ahead while less than this fraction of the budget is used. */
+    private static final double LOAD_BELOW = 0.75;
+    /** The same for a store that has had to evict, which must not load what it has just evicted. */
+    private static final double RELOAD_BELOW = 0.25;
+
+    private static final int FIRST_SCAN_ENTRIES = 4;
+    private static final int MAX_SCAN_ENTRIES = 256;
+
+    private final ResidentEntries resident;
+    private final CommittedStore disk;
+    private final WriteBehind writeBehind;
+    private final StateMemory memory;
+    private final Lock shared;
+    private final Lock exclusive;
+    /** The open iterators and snapshots that depend on the entries in memory. */
+    private final List<MemoryReader> readers = new ArrayList<>();
+
+    /** Counts commits, so that a value read from disk is not cached after a later commit. */
+    private long version;
+    /** Whether the disk may still hold keys that a commit has dropped as a range. */
+    private boolean hasUnwrittenDrop;
+
+    private int misses;
+    private boolean hasEvicted;
+    // Both volatile: the budget compares stores without their locks.
+    private volatile long accountedBytes;
+    private volatile @Nullable RuntimeException evictionFailure;
+
+    TieredStore(
+            ResidentEntries resident,
+            CommittedStore disk,
+            WriteBehind writeBehind,
+            StateMemory memory,
+            ReadWriteLock lock) {
+        this.resident = resident;
+        this.disk = disk;
+        this.writeBehind = writeBehind;
+        this.memory = memory;
+        this.shared = lock.readLock();
+        this.exclusive = lock.writeLock();
+    }
+
+    @Override
+    public byte @Nullable [] get(Bytes key) {
+        shared.lock();
+        try {
+            EntryTable table = resident.table();
+            int address = table.find(key.get());
+            if (address != EntryArena.NONE) {
+                table.arena().referenced(address, true);
+                return table.arena().value(address);
+            }
+            if (resident.isCompleteFrom(key)) {
+                return null;
+            }
+        } finally {
+            shared.unlock();
+        }
+        return getMissing(key);
+    }
+
+    private byte @Nullable [] getMissing(Bytes key) {
+        long readVersion;
+        byte[] value;
+        lockForDiskRead();
+        try {
+            readVersion = version;
+            value = read(key);
+        } finally {
+            shared.unlock();
+        }
+        cache(readVersion, List.of(key), Collections.<byte @Nullable []>singletonList(value));
+        return value;
+    }
+
+    /** Takes the read lock at a moment when the disk is right about all keys that are not in memory. */
+    private void lockForDiskRead() {
+        shared.lock();
+        if (hasUnwrittenDrop) {
+            shared.unlock();
+            exclusively(() -> {
+                syncDisk();
+                shared.lock();
+            });
+        }
+    }
+
+    private byte @Nullable [] read(Bytes key) {
+        int address = resident.table().find(key.get());
+        if (address != EntryArena.NONE) {
+            return resident.table().arena().value(address);
+        }
+        return resident.isCompleteFrom(key) ? null : disk.get(key);
+    }
+
+    @Override
+    public boolean benefitsFromPrefetch() {
+        shared.lock();
+        try {
+            return writesBehind() && !resident.isCompleteFrom(null);
+        } finally {
+            shared.unlock();
+        }
+    }
+
+    @Override
+    public void prefetch(List<byte[]> keys) {
+        List<Bytes> missing = new ArrayList<>();
+        long readVersion;
+        List<byte @Nullable []> values;
+        lockForDiskRead();
+        try {
+            for (byte[] key : keys) {
+                if (resident.table().find(key) == EntryArena.NONE && !resident.isCompleteFrom(Bytes.wrap(key))) {
+                    missing.add(Bytes.wrap(key));
+                }
+            }
+            if (missing.isEmpty()) {
+                return;
+            }
+            readVersion = version;
+            values = disk.getAll(missing);
+        } finally {
+            shared.unlock();
+        }
+        cache(readVersion, missing, values);
+    }
+
+    private void cache(long readVersion, List<Bytes> keys, List<byte @Nullable []> values) {
+        exclusively(() -> {
+            if (version == readVersion && evictionFailure == null) {
+                for (int index = 0; index < keys.size(); index++) {
+                    resident.table().putClean(keys.get(index).get(), values.get(index));
+                    countMiss();
+                }
+                account();
+            }
+        });
+        reclaim();
+    }
+
+    /** Misses warm the store up: reading in key order is several times cheaper than missing each key. */
+    private void countMiss() {
+        if (++misses % MISSES_PER_LOAD == 0 && memory.isBelow(hasEvicted ? RELOAD_BELOW : LOAD_BELOW)) {
+            loadMore();
+        }
+    }
+
+    /** Loads the next entries below the complete range. Needs the write lock. */
+    void loadMore() {
+        if (writesBehind() && !resident.isCompleteFrom(null) && accountedBytes < MAX_STORE_BYTES / 4) {
+            resident.loadMore(disk);
+            account();
+        }
+    }
+
+    @Override
+    public BytesIterator iterate(KeyRange range, boolean forward) {
+        return new Scan(range, forward);
+    }
+
+    @Override
+    public long approximateEntries() {
+        exclusive.lock();
+        try {
+            if (resident.isCompleteFrom(null)) {
+                return resident.table().values();
+            }
+            syncDisk();
+            return disk.approximateEntries();
+        } finally {
+            exclusive.unlock();
+        }
+    }
+
+    @Override
+    public boolean hasSnapshotIterators() {
+        return disk.hasSnapshotIterators();
+    }
+
+    /** Returns false for a user-supplied store. It cannot keep versions, so it gets each commit at once and serves all scans. */
+    boolean writesBehind() {
+        return disk.hasSnapshotIterators();
+    }
+
+    @Override
+    public CommittedSnapshot snapshot() {
+        if (!writesBehind()) {
+            exclusively(this::syncDisk);
+            return disk.snapshot();
+        }
+        Snapshot snapshot = new Snapshot();
+        exclusively(() -> readers.add(snapshot));
+        return snapshot;
+    }
+
+    OptionalLong position() {
+        return resident.position();
+    }
+
+    /** Does the disk access that must precede a change, so that applying it cannot fail halfway. Needs the write lock. */
+    void prepareChange(Optional<KeyRange> dropped) {
+        RuntimeException failure = evictionFailure;
+        if (failure != null) {
+            evictionFailure = null;
+            throw failure;
+        }
+        if (!readers.isEmpty() || (dropped.isPresent() && !resident.canDrop(dropped.get()))) {
+            syncDisk();
+        }
+        while (!readers.isEmpty()) {
+            readers.get(readers.size() - 1).moveToDisk();
+            readers.remove(readers.size() - 1);
+        }
+    }
+
+    /** Applies a commit, after {@link #prepareChange}. Needs the write lock. */
+    void apply(StoreUpdate update) {
+        version++;
+        hasUnwrittenDrop |= update.dropped().isPresent();
+        resident.apply(update);
+        account();
+    }
+
+    /** Forgets the entries in memory. Needs the write lock. */
+    void clear(OptionalLong diskPosition) {
+        version++;
+        resident.clear(diskPosition);
+        account();
+    }
+
+    /** Evicts if this store or the process is over its limit. The caller must hold no lock. */
+    void reclaim() {
+        if (evictableBytes() > MAX_STORE_BYTES) {
+            evict();
+        }
+        memory.reclaim();
+    }
+
+    @Override
+    public long evictableBytes() {
+        return evictionFailure == null ? accountedBytes : 0;
+    }
+
+    @Override
+    public void evict() {
+        exclusive.lock();
+        try {
+            // A store that was closed meanwhile is empty, and its disk must not be touched.
+            if (accountedBytes > 0) {
+                syncDisk();
+                resident.evict();
+                hasEvicted = true;
+                account();
+            }
+        } catch (RuntimeException e) {
+            evictionFailure = e;
+        } finally {
+            exclusive.unlock();
+        }
+    }
+
+    /** Brings this store on disk up to the last commit. */
+    private void syncDisk() {
+        if (resident.isDirty()) {
+            writeBehind.writeNow();
+        } else {
+            writeBehind.await();
+        }
+        hasUnwrittenDrop = false;
+    }
+
+    private void account() {
+        long bytes = resident.table().bytes();
+        if (bytes != accountedBytes) {
+            memory.add(bytes - accountedBytes);
+            accountedBytes = bytes;
+        }
+    }
+
+    private void exclusively(Runnable action) {
+        exclusive.lock();
+        try {
+            action.run();
+        } finally {
+            exclusive.unlock();
+        }
+    }
+
+    private interface MemoryReader {
+        /** Continues on disk, which equals memory at this moment. Called under the write lock. */
+        void moveToDisk();
+    }
+
+    /** Copies a range from memory in growing batches, until it ends or has to continue on disk. Used by one thread. */
+    private final class Scan implements BytesIterator, MemoryReader {
+        private final boolean forward;
+        private final List<KeyValue<Bytes, byte[]>> batch = new ArrayList<>(FIRST_SCAN_ENTRIES);
+        private int next;
+        /** The keys after the batch; null if there are none. */
+        private @Nullable KeyRange rest;
+        /** Iterates over {@code rest}. Set under the lock; read without it only after {@link #refill} has seen it. */
+        private @Nullable BytesIterator onDisk;
+
+        Scan(KeyRange range, boolean forward) {
+            this.forward = forward;
+            this.rest = range;
+            refill(range, FIRST_SCAN_ENTRIES);
+        }
+
+        private void refill(KeyRange range, int maxEntries) {
+            batch.clear();
+            next = 0;
+            exclusive.lock();
+            try {
+                if (onDisk != null) {
+                    return;
+                }
+                readers.remove(this);
+                if (!resident.isCompleteFrom(range.start())) {
+                    syncDisk();
+                    countMiss();
+                    moveToDisk();
+                } else if (resident.scan(range, forward, address -> batch.size() < maxEntries && copy(address))) {
+                    rest = null;
+                } else {
+                    rest = range.beyond(batch.get(batch.size() - 1).key, forward);
+                    readers.add(this);
+                }
+            } finally {
+                exclusive.unlock();
+            }
+        }
+
+        private boolean copy(int address) {
+            EntryArena arena = resident.table().arena();
+            return batch.add(
+                    KeyValue.pair(Bytes.wrap(arena.key(address)), Objects.requireNonNull(arena.value(address))));
+        }
+
+        @Override
+        public void moveToDisk() {
+            onDisk = disk.iterate(Objects.requireNonNull(rest), forward);
+        }
+
+        @Override
+        public boolean isValid() {
+            return next < batch.size() || (rest != null && onDisk().isValid());
+        }
+
+        @Override
+        public Bytes key() {
+            return next < batch.size() ? batch.get(next).key : onDisk().key();
+        }
+
+        @Override
+        public byte[] value() {
+            return next < batch.size() ? batch.get(next).value : onDisk().value();
+        }
+
+        @Override
+        public void advance() {
+            if (next == batch.size()) {
+                onDisk().advance();
+            } else if (++next == batch.size() && rest != null) {
+                refill(rest, Math.min(MAX_SCAN_ENTRIES, 4 * batch.size()));
+            }
+        }
+
+        private BytesIterator onDisk() {
+            if (onDisk == null) {
+                throw new IllegalStateException("the iterator has no current entry");
+            }
+            return onDisk;
+        }
+
+        @Override
+        public void close() {
+            next = batch.size();
+            if (rest != null) {
+                exclusively(() -> readers.remove(this));
+                rest = null;
+                if (onDisk != null) {
+                    onDisk.close();
+                    onDisk = null;
+                }
+            }
+        }
+    }
+
+    /** Reads the store itself until the next commit, and a snapshot on disk after that. Look-ups cache nothing. */
+    private final class Snapshot implements CommittedSnapshot, MemoryReader {
+        private @Nullable CommittedSnapshot onDisk;
+
+        @Override
+        public void moveToDisk() {
+            onDisk = disk.snapshot();
+        }
+
+        @Override
+        public byte @Nullable [] get(Bytes key) {
+            lockForDiskRead();
+            try {
+                return onDisk == null ? read(key) : onDisk.get(key);
+            } finally {
+                shared.unlock();
+            }
+        }
+
+        @Override
+        public BytesIterator iterate(KeyRange range, boolean forward) {
+            exclusive.lock();
+            try {
+                return onDisk == null ? new Scan(range, forward) : onDisk.iterate(range, forward);
+            } finally {
+                exclusive.unlock();
+            }
+        }
+
+        @Override
+        public long approximateEntries() {
+            return TieredStore.this.approximateEntries();
+        }
+
+        @Override
+        public void close() {
+            exclusively(() -> readers.remove(this));
+            if (onDisk != null) {
+                onDisk.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.streamwright.store.memory;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.streamwright.loop.BlockingCalls;
+import io.streamwright.processor.TaskId;
+import io.streamwright.store.committed.CommittedStorage;
+import io.streamwright.store.committed.StoreInvariantException;
+import io.streamwright.store.committed.StoreUpdate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the dirty entries of a task's stores to disk, many commits in one atomic batch with their changelog positions.
+ *
+ * <p>One batch is in flight at a time. A batch that fails is kept and written again before any later one, so the disk
+ * always equals some commit. Guarded by the lock of the task's storage; the background thread sees only its batch.
+ */
+final class WriteBehind implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(WriteBehind.class);
+
+    private final TaskId task;
+    private final CommittedStorage disk;
+    private final BlockingCalls background;
+    private final List<ResidentEntries> stores = new ArrayList<>();
+
+    /** Writes the batch that is not known to be on disk yet; null if there is none. */
+    private @Nullable Runnable unconfirmed;
+    /** The background attempt to write that batch; null once its result was read. */
+    private @Nullable Future<?> attempt;
+    /** Whether memory holds part of a commit. */
+    private boolean isTorn;
+
+    WriteBehind(TaskId task, CommittedStorage disk) {
+        this.task = task;
+        this.disk = disk;
+        this.background = new BlockingCalls("streamwright-write-behind-" + task);
+    }
+
+    void add(ResidentEntries store) {
+        stores.add(store);
+    }
+
+    /** Applies a commit to memory. If that fails halfway, as when the heap runs out, nothing more is written to disk. */
+    void applyWhole(Runnable commit) {
+        requireWhole();
+        isTorn = true;
+        commit.run();
+        isTorn = false;
+    }
+
+    private void requireWhole() {
+        if (isTorn) {
+            throw new StoreInvariantException("task " + task + " failed while applying a commit to its state in memory;"
+                    + " restart the application: the state on disk is intact, and the changelog holds the rest");
+        }
+    }
+
+    long dirtyBytes() {
+        long bytes = 0;
+        for (ResidentEntries store : stores) {
+            bytes += store.table().dirtyBytes();
+        }
+        return bytes;
+    }
+
+    /** Starts writing and flushing all commits in the background. Waits only for the previous batch. */
+    void startFlush() {
+        await();
+        Runnable write = takeBatch();
+        Runnable writeAndFlush = () -> {
+            write.run();
+            disk.flush();
+        };
+        unconfirmed = writeAndFlush;
+        FutureTask<Boolean> started = new FutureTask<>(writeAndFlush, true);
+        background.execute(started);
+        attempt = started;
+    }
+
+    /** Writes all commits on the calling thread. Afterwards, reading the disk gives the last commit. */
+    void writeNow() {
+        await();
+        unconfirmed = takeBatch();
+        await();
+    }
+
+    /** Waits for the batch in flight, and writes it on the calling thread if it failed. */
+    void await() {
+        Future<?> started = attempt;
+        attempt = null;
+        if (started != null) {
+            try {
+                Uninterruptibles.getUninterruptibly(started);
+                unconfirmed = null;
+            } catch (ExecutionException e) {
+                LOG.warn("task={} writing state in the background failed; retrying", task, e.getCause());
+            }
+        }
+        if (unconfirmed != null) {
+            unconfirmed.run();
+            unconfirmed = null;
+        }
+    }
+
+    private Runnable takeBatch() {
+        requireWhole();
+        List<StoreUpdate> batch = new ArrayList<>();
+        for (ResidentEntries store : stores) {
+            if (store.isDirty()) {
+                batch.add(store.copyDirty());
+            }
+        }
+        Runnable write = batch.isEmpty() ? () -> {} : () -> disk.write(batch);
+        // Last, because copying can run out of memory, and a clean entry that is in no batch would be lost.
+        stores.forEach(ResidentEntries::markClean);
+        return write;
+    }
+
+    /** Writes the remaining commits. */
+    @Override
+    public void close() {
+        try (background) {
+            writeNow();
+        }
+    }
+}
