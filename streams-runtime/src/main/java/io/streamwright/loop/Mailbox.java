@@ -39,6 +39,10 @@ public final class Mailbox<M> {
         wakeup.run();
     }
 
+    public boolean isEmpty() {
+        return messages.isEmpty();
+    }
+
     /** Hands all waiting messages to the handler, oldest first, and returns whether there was one. Owner only. */
     public boolean drain(Consumer<? super M> handler) {
         boolean any = false;

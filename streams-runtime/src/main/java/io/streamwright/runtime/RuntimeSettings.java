@@ -36,6 +36,8 @@ record RuntimeSettings(
         Supplier<@Nullable Serde<?>> valueSerde,
         TaskSettings task) {
 
+    private static final long HELD_OUTPUT_MAX_BYTES = 16L << 20;
+
     private static ErrorRules errorRules(StreamsConfig config) {
         return new ErrorRules(
                 config.errorClassifier(),
@@ -80,6 +82,7 @@ record RuntimeSettings(
                         config.commitLimits().commitIntervalMs(),
                         config.commitLimits().transactionTimeoutMs(),
                         config.commitLimits().uncommittedMaxBytes(),
+                        HELD_OUTPUT_MAX_BYTES,
                         config.getLong(StreamsConfig.MAX_TASK_IDLE_MS_CONFIG),
                         config.getInt(StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG),
                         config.stateMemoryMaxBytes(),

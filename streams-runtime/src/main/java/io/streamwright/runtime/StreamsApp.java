@@ -12,6 +12,7 @@ import io.streamwright.log.Logs;
 import io.streamwright.loop.Clock;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.task.TaskStatus;
 import io.streamwright.topology.Blueprint;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -326,7 +327,9 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     private boolean isCaughtUp() {
         try {
-            return progress().caughtUp();
+            // Measuring progress asks the log for end offsets, which is pointless while a task is still working.
+            return board.snapshot().statuses().values().stream().allMatch(TaskStatus::settled)
+                    && progress().caughtUp();
         } catch (IllegalStateException | KafkaException e) {
             if (state().isRunningOrRebalancing()) {
                 throw e;

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import com.google.common.collect.Lists;
 import io.streamwright.assign.PlannedTask;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
@@ -31,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
@@ -53,25 +55,42 @@ final class Worker {
 
     private static final int MESSAGES_OF_APPLICATION = 64;
 
+    /** The heap size of queued input above which each partition is held to an equal share of this size. */
+    private static final long INPUT_BUFFER_BYTES = 32L << 20;
+
+    /** In a long round, input is also read between two turns when this time has passed. */
+    private static final long READ_INTERVAL_MS = 50;
+
     private final String name;
     private final TaskFactory factory;
     private final LogReader reader;
     private final WorkerSupport support;
     private final Mailbox<WorkerMessage> mailbox;
     private final Map<TaskId, PlannedTask> share = new LinkedHashMap<>();
-    private final Map<TaskId, Task> tasks = new LinkedHashMap<>();
+    private final Map<TaskId, ScheduledTask> tasks = new LinkedHashMap<>();
     /** Tasks that were taken from another worker and are not ready yet. */
     private final Set<TaskId> arriving = new HashSet<>();
     /** Who gets tasks that are being closed, or that have not even come; a task may come and go several times. */
     private final Map<TaskId, Deque<Consumer<PlannedTask>>> leaving = new HashMap<>();
 
-    private final Map<TaskId, TaskMeter> meters = new LinkedHashMap<>();
-    private final Map<TopicPartition, Task> byInput = new LinkedHashMap<>();
+    private final CommitScheduler commits;
+    private final Map<TopicPartition, ScheduledTask> byInput = new LinkedHashMap<>();
     private final PausedInputs paused;
     private final RepartitionPurge purge;
     private final ReadFailures readFailures;
     private final Handling handling = new Handling();
     private final CountDownLatch ended = new CountDownLatch(1);
+    /** Whether the worker is in a blocking poll, or about to enter one. See {@link #poll}. */
+    private final AtomicBoolean blocked = new AtomicBoolean();
+
+    /** The tasks in the order of their turns. Replaced, not changed, because a task may arrive during a round. */
+    private List<ScheduledTask> round = List.of();
+
+    private long lastReadMs;
+
+    /** When the last round started. Deadlines after it may not have been seen by their tasks yet. */
+    private long roundStartMs;
+
     private boolean busy;
     private boolean ready;
     private boolean closing;
@@ -99,8 +118,10 @@ final class Worker {
         this.support = support;
         this.paused = new PausedInputs(reader);
         this.purge = factory.purge();
+        this.commits = new CommitScheduler(this::nowMs);
         this.readFailures = new ReadFailures(support.settings().errors());
-        this.mailbox = new Mailbox<>(factory.mostTasks() * MESSAGES_PER_TASK + MESSAGES_OF_APPLICATION, reader::wakeup);
+        this.mailbox =
+                new Mailbox<>(factory.mostTasks() * MESSAGES_PER_TASK + MESSAGES_OF_APPLICATION, this::wakeIfBlocked);
     }
 
     /** Makes the worker commit and close all its tasks, then end. Thread-safe. */
@@ -190,6 +211,7 @@ final class Worker {
 
     /** Makes the tasks; the first turns get them ready. */
     void start() {
+        busy = true;
         assignReader();
         share.values().forEach(this::open);
         // nothing is read before a task has restored and sought its offsets
@@ -209,49 +231,70 @@ final class Worker {
                 new WorkerInput(reader),
                 event -> mailbox.post(new WorkerMessage.Answered(id, event)),
                 support);
-        meters.put(id, new TaskMeter(support.metrics(), id, name));
-        tasks.put(id, task);
+        var scheduled = new ScheduledTask(task, new TaskMeter(support.metrics(), id, name));
+        tasks.put(id, scheduled);
+        round = List.copyOf(tasks.values());
         support.localTasks().opened(task.view());
-        planned.inputs().keySet().forEach(partition -> byInput.put(partition, task));
+        planned.inputs().keySet().forEach(partition -> byInput.put(partition, scheduled));
     }
 
     private boolean isDone() {
-        return (closing && tasks.values().stream().allMatch(Task::isClosed))
+        return (closing && tasks().stream().allMatch(Task::isClosed))
                 || (retiring && tasks.isEmpty() && leaving.isEmpty());
     }
 
-    /** One turn: messages, input, a bounded amount of work for each task, reports. Returns whether there was anything to do. */
+    /** Runs one round, in which each task gets a turn, and returns whether there was any work. */
     boolean step() {
         if (Thread.interrupted()) {
             LOG.warn("worker {} was interrupted, which is cleared; close the application instead", name);
         }
-        boolean worked = takeAnswers();
         beginClosing();
-        worked |= read(nowMs());
-        busy = false;
-        for (Task task : tasks.values()) {
-            if (task.isClosed()) {
+        boolean fetched = read(busy ? Duration.ZERO : untilNextDeadline());
+        busy = takeAnswers() || fetched;
+        long nowMs = nowMs();
+        roundStartMs = nowMs;
+        for (ScheduledTask scheduled : round) {
+            if (scheduled.task().isClosed()) {
                 continue;
             }
-            busy |= task.step(nowMs());
-            task.takeFailure().ifPresent(failure -> judge(task, failure));
-            if (!task.isClosed()) {
-                purge.note(task.id(), task::committedOffsets, nowMs());
+            if (scheduled.skipTurn()) {
+                busy = true;
+            } else if (scheduled.task().step(nowMs)) {
+                busy = true;
+                long elapsedMs = nowMs() - nowMs;
+                scheduled.ranFor(elapsedMs);
+                report(scheduled, nowMs);
+                if (elapsedMs > 0) {
+                    betweenTurns();
+                }
+                nowMs = nowMs();
             }
-            publish(task);
+        }
+        busy |= commits.commitDue(round);
+        for (ScheduledTask scheduled : round) {
+            report(scheduled, nowMs);
         }
         passOn();
         reportReady();
-        return worked || busy;
+        return busy;
+    }
+
+    /** Keeps responses, commits and reading from waiting for the end of a long round. */
+    private void betweenTurns() {
+        takeAnswers();
+        commits.commitDue(round);
+        if (nowMs() - lastReadMs >= READ_INTERVAL_MS) {
+            read(Duration.ZERO);
+        }
     }
 
     private void reportReady() {
-        if (!ready && tasks.values().stream().allMatch(Task::isStarted)) {
+        if (!ready && tasks().stream().allMatch(Task::isStarted)) {
             ready = true;
             support.lifecycle().ready(name);
         }
         arriving.removeIf(id -> {
-            Task task = tasks.get(id);
+            Task task = task(id);
             boolean started = task != null && task.isStarted();
             if (started) {
                 support.lifecycle().ready(id.toString());
@@ -263,7 +306,7 @@ final class Worker {
     /** Lets go of tasks that were closed to be passed on. */
     private void passOn() {
         for (TaskId id : List.copyOf(leaving.keySet())) {
-            Task task = tasks.get(id);
+            Task task = task(id);
             if (task != null && task.isClosed() && !closing) {
                 forget(id);
                 passOn(id);
@@ -284,14 +327,12 @@ final class Worker {
     }
 
     private void forget(TaskId id) {
-        Task task = tasks.remove(id);
-        byInput.values().removeIf(other -> other == task);
+        ScheduledTask scheduled = Objects.requireNonNull(tasks.remove(id));
+        round = List.copyOf(tasks.values());
+        byInput.values().removeIf(other -> other == scheduled);
         paused.forget(planned(id).inputs().keySet());
         support.board().moved(id);
-        TaskMeter meter = meters.remove(id);
-        if (meter != null) {
-            meter.close();
-        }
+        scheduled.meter().close();
         arriving.remove(id);
     }
 
@@ -299,14 +340,19 @@ final class Worker {
         return Objects.requireNonNull(share.get(id), () -> "worker " + name + " has no task " + id);
     }
 
-    private void publish(Task task) {
+    private void report(ScheduledTask scheduled, long nowMs) {
+        if (!scheduled.takeReportDue(nowMs, support.settings().pollMs())) {
+            return;
+        }
+        Task task = scheduled.task();
+        task.takeFailure().ifPresent(failure -> judge(task, failure));
+        if (!task.isClosed()) {
+            purge.note(task.id(), task::committedOffsets, nowMs);
+        }
         TaskStatus status = task.status();
         support.board().publish(new StatusBoard.TaskStatusReport(task.id(), status));
-        TaskMeter meter = meters.get(task.id());
-        if (meter != null) {
-            meter.report(status.counters());
-            meter.report(status.waiting(), task.openIterators());
-        }
+        scheduled.meter().report(status.counters());
+        scheduled.meter().report(status.waiting(), task.openIterators());
     }
 
     /** Handles the answers of the log that have arrived, and returns whether there was one. */
@@ -326,40 +372,71 @@ final class Worker {
     private void beginClosing() {
         if (closeRequested && !closing) {
             closing = true;
-            tasks.values().forEach(Task::requestClose);
+            busy = true;
+            tasks().forEach(Task::requestClose);
         }
     }
 
-    /** Returns whether anything was read, or is to be read differently. */
-    private boolean read(long nowMs) {
-        boolean open = !closing && !support.paused().getAsBoolean() && nowMs >= readNotBeforeMs;
-        byInput.forEach((partition, task) -> paused.want(partition, open && task.wants(partition)));
+    /** Polls the reader, and returns whether any task's input changed. */
+    private boolean read(Duration timeout) {
+        boolean open = !closing && !support.paused().getAsBoolean() && nowMs() >= readNotBeforeMs;
+        long shareBytes = INPUT_BUFFER_BYTES / Math.max(1, byInput.size());
+        long spareBytes = INPUT_BUFFER_BYTES;
+        for (ScheduledTask scheduled : round) {
+            spareBytes -= scheduled.task().inputs().queues().bytes();
+        }
+        long maxBytes = spareBytes > 0 ? INPUT_BUFFER_BYTES : shareBytes;
+        byInput.forEach((partition, scheduled) -> {
+            Task task = scheduled.task();
+            paused.want(partition, open && task.isRunning() && task.inputs().hasRoom(partition, maxBytes));
+        });
         paused.apply();
         try {
-            List<FetchedRecords> polled = reader.poll(busy ? Duration.ZERO : untilNextDeadline(nowMs));
+            List<FetchedRecords> polled = poll(timeout);
             readFailures.succeeded();
             for (FetchedRecords fetched : polled) {
-                Task task = byInput.get(fetched.partition());
-                if (task != null) {
-                    task.add(fetched);
-                    busy = true;
+                ScheduledTask scheduled = byInput.get(fetched.partition());
+                if (scheduled != null) {
+                    spareBytes -= scheduled.task().inputs().add(fetched, shareBytes, spareBytes);
+                    scheduled.changed();
                 }
             }
             return !polled.isEmpty();
         } catch (OffsetOutOfRangeException e) {
             e.offsetOutOfRangePartitions().forEach((partition, offset) -> {
-                Task task = byInput.get(partition);
-                if (task != null) {
-                    task.inputLost(partition, offset);
+                ScheduledTask scheduled = byInput.get(partition);
+                if (scheduled != null) {
+                    scheduled.task().inputs().outOfRange(partition, offset);
                 }
             });
             return true;
         } catch (InterruptException e) {
-            LOG.debug("worker {} was interrupted while it read", name, e); // the next turn clears and reports it
+            LOG.debug("worker {} was interrupted while it read", name, e); // the next round clears and reports it
         } catch (KafkaException e) {
-            cannotRead(e, nowMs);
+            cannotRead(e, nowMs());
         }
         return false;
+    }
+
+    /**
+     * A wake-up makes the next poll return nothing, so waking a busy worker for each message would starve its reading.
+     * No message is missed: the worker sets the flag before it checks the mailbox, and a sender posts before it checks
+     * the flag.
+     */
+    private List<FetchedRecords> poll(Duration timeout) {
+        blocked.set(!timeout.isZero());
+        try {
+            return reader.poll(mailbox.isEmpty() ? timeout : Duration.ZERO);
+        } finally {
+            blocked.set(false);
+            lastReadMs = nowMs();
+        }
+    }
+
+    private void wakeIfBlocked() {
+        if (blocked.getAndSet(false)) {
+            reader.wakeup();
+        }
     }
 
     /** Reading is tried again if that may help, or if the program's handler says so; else the application shuts down. */
@@ -381,7 +458,7 @@ final class Worker {
     /** Returns until when the worker, or one of its tasks, waits after a failure; a time that has passed if none does. */
     long waitsUntilMs(long nowMs) {
         long soonest = readNotBeforeMs > nowMs ? readNotBeforeMs : Long.MAX_VALUE;
-        for (Task task : tasks.values()) {
+        for (Task task : tasks()) {
             long untilMs = task.waitsUntilMs();
             soonest = untilMs > nowMs ? Math.min(soonest, untilMs) : soonest;
         }
@@ -390,15 +467,21 @@ final class Worker {
 
     /** Returns the tasks; made by {@link #start}. */
     Collection<Task> tasks() {
-        return tasks.values();
+        return Lists.transform(round, ScheduledTask::task);
     }
 
-    private Duration untilNextDeadline(long nowMs) {
-        long deadline = nowMs + support.settings().pollMs();
-        for (Task task : tasks.values()) {
-            deadline = Math.min(deadline, task.nextDeadlineMs(nowMs));
+    private @Nullable Task task(TaskId id) {
+        ScheduledTask scheduled = tasks.get(id);
+        return scheduled == null ? null : scheduled.task();
+    }
+
+    private Duration untilNextDeadline() {
+        long nowMs = nowMs();
+        long deadlineMs = Math.min(nowMs + support.settings().pollMs(), commits.nextDueMs());
+        for (ScheduledTask scheduled : round) {
+            deadlineMs = Math.min(deadlineMs, scheduled.task().nextDeadlineMs(roundStartMs));
         }
-        return Duration.ofMillis(Math.max(0, deadline - nowMs));
+        return Duration.ofMillis(Math.max(0, deadlineMs - nowMs));
     }
 
     private void judge(Task task, TaskFailure failure) {
@@ -417,8 +500,8 @@ final class Worker {
     @Nullable
     RuntimeException closeAll(@Nullable RuntimeException earlier) {
         List<Runnable> closings = new ArrayList<>();
-        tasks.values().forEach(task -> closings.add(task::close));
-        meters.values().forEach(meter -> closings.add(meter::close));
+        tasks().forEach(task -> closings.add(task::close));
+        round.forEach(scheduled -> closings.add(scheduled.meter()::close));
         closings.add(reader::close);
         return LastSteps.take(closings, earlier);
     }
@@ -427,10 +510,10 @@ final class Worker {
     private final class Handling implements WorkerMessage.Cases {
         @Override
         public void answered(WorkerMessage.Answered message) {
-            Task task = tasks.get(message.task());
-            if (task != null && !task.isClosed()) {
-                task.on(message.event(), nowMs());
-                busy = true;
+            ScheduledTask scheduled = tasks.get(message.task());
+            if (scheduled != null && !scheduled.task().isClosed()) {
+                scheduled.task().on(message.event(), nowMs());
+                scheduled.changed();
             }
         }
 
@@ -456,7 +539,7 @@ final class Worker {
         @Override
         public void give(WorkerMessage.Give message) {
             leaving.computeIfAbsent(message.task(), any -> new ArrayDeque<>()).add(message.next());
-            Task task = tasks.get(message.task());
+            Task task = task(message.task());
             if (task != null) {
                 task.requestClose();
             }
@@ -464,9 +547,9 @@ final class Worker {
 
         @Override
         public void drop(WorkerMessage.Drop message) {
-            Task task = tasks.get(message.task());
+            Task task = task(message.task());
             if (task != null) {
-                task.drop(nowMs());
+                task.drop();
                 task.takeFailure().ifPresent(failure -> judge(task, failure));
             }
         }

@@ -19,8 +19,10 @@ import java.util.Map;
  */
 final class Punctuations {
     private final List<Schedule> schedules = new ArrayList<>();
-    private final Map<String, Long> committedDueTimes = new HashMap<>();
+
     private final Map<String, Integer> schedulesByNode = new HashMap<>();
+    private Map<String, Long> sealedDueTimes = Map.of();
+    private Map<String, Long> committedDueTimes = Map.of();
     private long nextStreamTime = Long.MAX_VALUE;
 
     /**
@@ -62,11 +64,6 @@ final class Punctuations {
         return earliest(PunctuationType.WALL_CLOCK_TIME);
     }
 
-    /** Returns whether there is any wall-clock schedule due at this time. */
-    boolean isWallClockDue(long nowMs) {
-        return nowMs >= nextWallClockMs();
-    }
-
     /**
      * Runs what is due.
      *
@@ -84,12 +81,17 @@ final class Punctuations {
         refreshNextStreamTime();
     }
 
-    /** Makes the present due times the ones that a rewind returns to. */
-    void commit() {
-        committedDueTimes.clear();
+    /** Records the due times at the end of a transaction. The next one may advance them before it has committed. */
+    void seal() {
+        sealedDueTimes = new HashMap<>();
         for (Schedule schedule : schedules) {
-            committedDueTimes.put(schedule.key, schedule.dueMs);
+            sealedDueTimes.put(schedule.key, schedule.dueMs);
         }
+    }
+
+    /** Makes the sealed due times the ones that a rewind returns to. */
+    void commit() {
+        committedDueTimes = sealedDueTimes;
     }
 
     private long earliest(PunctuationType type) {

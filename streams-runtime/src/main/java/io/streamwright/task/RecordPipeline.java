@@ -1,43 +1,25 @@
 package io.streamwright.task;
 
-import io.streamwright.WaitingWindows;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogTopics;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
-import io.streamwright.processor.StateStore;
-import io.streamwright.store.TaskStores;
-import io.streamwright.store.TaskStoresOptions;
-import io.streamwright.store.view.TaskView;
-import io.streamwright.task.fault.FaultCounts;
 import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.InputRecord;
-import io.streamwright.task.input.LostInputs;
-import io.streamwright.task.input.StartOffsets;
-import io.streamwright.task.input.TaskInput;
-import io.streamwright.task.output.Output;
-import io.streamwright.task.output.TransactionOutput;
+import io.streamwright.task.input.TaskInputs;
 import io.streamwright.transaction.LogCallFailedException;
-import io.streamwright.transaction.TaskTransaction;
 import io.streamwright.transaction.TransactionParticipant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -52,80 +34,45 @@ import org.slf4j.LoggerFactory;
  * <p>Owner: the task.
  */
 final class RecordPipeline implements TransactionParticipant {
-    /** How many records are processed before the worker looks after its other tasks. */
-    static final int RECORDS_PER_STEP = 1_000;
-
-    /** The same in time, for processors that take long. */
-    static final long MAX_STEP_MS = 20;
-
     private static final Logger LOG = LoggerFactory.getLogger(RecordPipeline.class);
 
+    /** Records between two checks of the stores' uncommitted size. */
+    private static final int BATCH_RECORDS = 256;
+
+    /**
+     * Records between two clock readings, once a whole batch has fitted into the turn. Reading the clock costs as much
+     * as a simple operator.
+     */
+    private static final int FAST_CLOCK_STRIDE = 8;
+
     private final TaskContext context;
-    private final TaskTransaction transaction;
+    private final TaskSettings settings;
     private final RecordFaults faults;
     private final ProcessorGraph graph;
+    private final TaskInputs inputs;
     private final InputQueues queues;
-    private final StartOffsets startOffsets;
-    private final LostInputs lost;
-    private final TaskInput input;
-    private final Function<TopicPartition, OptionalLong> lag;
     private final PoisonSearch search;
     private final List<StoreFeed> restoringFeeds;
+
     private @Nullable RuntimeException restoreFailure;
     private long records;
     private boolean commitsStart;
 
-    /**
-     * Opens the stores, builds the graph and makes the transaction that it writes to.
-     *
-     * @param definition what runs on which partitions
-     * @param environment what processors are told
-     * @param settings the task's limits
-     * @param input the reader that feeds it
-     * @param topics says where partitions begin and end
-     * @param transactions makes the transaction over the stores
-     * @param partitionCount returns how many partitions an output topic has, which may create it
-     */
     RecordPipeline(
             TaskDefinition definition,
-            TaskEnvironment environment,
             TaskSettings settings,
-            TaskInput input,
-            LogTopics topics,
-            BiFunction<TaskStores, TransactionParticipant, TaskTransaction> transactions,
-            ToIntFunction<String> partitionCount) {
-        this.input = input;
-        this.lag = input::lag;
-        this.search = new PoisonSearch(environment.taskId());
-        this.context = new TaskContext(
-                environment,
-                definition.subTopology(),
-                definition.globals(),
-                cursor -> TaskStores.open(new TaskStoresOptions(
-                        environment.taskId(),
-                        environment.stateDirectory().toPath(),
-                        definition.stores(),
-                        cursor,
-                        new StoreContext(environment, cursor),
-                        settings.stateMemoryMaxBytes())));
-        try {
-            this.transaction = transactions.apply(context.stores(), this);
-            Output output = new TransactionOutput(transaction::append, partitionCount);
-            this.faults = new RecordFaults(settings.handlers(), output);
-            this.graph =
-                    new ProcessorGraph(definition.subTopology(), context, output, faults, settings.defaultExtractor());
-            this.restoringFeeds = restoringFeeds(definition, settings);
-            this.queues = new InputQueues(
-                    definition.inputs().entrySet().stream()
-                            .map(source -> new InputQueue(source.getKey(), graph.source(source.getValue())))
-                            .toList(),
-                    settings.maxIdleMs());
-            this.startOffsets = new StartOffsets(topics, definition.offsetResets(), environment.clock());
-            this.lost = new LostInputs(environment.taskId(), queues, startOffsets, input);
-        } catch (RuntimeException e) {
-            context.stores().close();
-            throw e;
-        }
+            TaskContext context,
+            ProcessorGraph graph,
+            RecordFaults faults,
+            TaskInputs inputs) {
+        this.context = context;
+        this.settings = settings;
+        this.graph = graph;
+        this.faults = faults;
+        this.inputs = inputs;
+        this.queues = inputs.queues();
+        this.search = new PoisonSearch(context.environment().taskId());
+        this.restoringFeeds = restoringFeeds(definition, settings);
     }
 
     /** Has stores restored through the processors that keep them, where the program says so. */
@@ -157,142 +104,87 @@ final class RecordPipeline implements TransactionParticipant {
         return failure == restoreFailure && LogCallFailedException.in(failure) == null;
     }
 
-    /** Writes dead letters, each of which must be taken. */
-    void write(List<ProducerRecord<byte[], byte[]>> letters) {
-        faults.write(letters);
-    }
-
-    TaskTransaction transaction() {
-        return transaction;
-    }
-
-    /** Returns whether a processor asked for a commit since the last call. */
-    boolean takeCommitRequest() {
-        return context.takeCommitRequest();
-    }
-
-    void requestCommit() {
-        context.requestCommit();
-    }
-
-    Map<String, StateStore> stores() {
-        return context.stores().all();
-    }
-
-    TaskView view() {
-        return context.stores().view();
-    }
-
-    /** Returns whether the transaction is to be committed before it takes another record. */
-    boolean isTransactionFull() {
-        return search.isFull();
-    }
-
-    /** Returns how much the stores hold uncommitted. */
-    long uncommittedBytes() {
-        return context.stores().uncommittedBytes();
-    }
-
     /** Returns how many records were processed, aborted ones included. */
     long records() {
         return records;
     }
 
-    /** Returns how many records operators left aside, aborted ones included. */
-    long dropped() {
-        return context.dropped();
-    }
-
-    /** Returns which records failed, aborted ones included. */
-    FaultCounts faults() {
-        return faults.counts();
-    }
-
-    /** Returns what is being worked on, in words for messages. */
-    String whereabouts() {
-        return context.whereabouts();
-    }
-
-    void add(FetchedRecords fetched) {
-        queues.add(fetched);
-    }
-
-    /** Returns how many records of a partition wait. */
-    int waiting(TopicPartition partition) {
-        return queues.queue(partition).size();
-    }
-
-    /** Returns whether no record waits. */
-    boolean isDrained() {
-        return queues.all().stream().allMatch(queue -> queue.size() == 0);
-    }
-
-    /** Returns the offset before which everything is processed, by input partition. */
-    Map<TopicPartition, Long> consumed() {
-        Map<TopicPartition, Long> consumed = new HashMap<>();
-        queues.all().forEach(queue -> consumed.put(queue.partition(), queue.consumedOffset()));
-        return consumed;
-    }
-
-    /** Returns how many iterators are open on the stores. */
-    int openIterators() {
-        return context.stores().openIterators();
-    }
-
-    /** Returns what waits for event time; empty if nothing does. */
-    Optional<WaitingWindows> waiting() {
-        return context.stores().waiting(queues::slowest);
-    }
-
-    /** The log does not hold the next offset of a partition any more. */
-    void inputLost(TopicPartition partition, long offset) {
-        lost.add(partition, offset);
-    }
-
-    boolean isLost(TopicPartition partition) {
-        return lost.contains(partition);
+    /** Returns whether the transaction must commit before it takes another record. */
+    boolean isFull() {
+        long maxBytes = settings.uncommittedMaxBytes();
+        return context.isCommitRequested()
+                || search.isFull()
+                || (maxBytes >= 0 && context.stores().uncommittedBytes() > maxBytes);
     }
 
     /**
-     * Does what is to be done before new records: passes gaps in the inputs, and commits where the log ended at the first start, as
-     * another start must not choose anew and skip records.
+     * Returns whether more work may overlap the commit in flight. After a failure transactions run one at a time, so
+     * that attempts are counted exactly and an abort points to the records of one transaction.
      */
-    void prepareInputs(long nowMs) {
-        lost.settle();
+    boolean mayOverlap() {
+        return !isFull() && !isHeldOutputFull() && !search.isActive() && !faults.hasFailedSinceCommit();
+    }
+
+    private boolean isHeldOutputFull() {
+        return context.heldOutput().bytes() > settings.heldOutputMaxBytes();
+    }
+
+    /** Returns whether {@link #process} has anything to do. */
+    boolean hasWork(long nowMs) {
+        return commitsStart || inputs.mayProcess(nowMs) || untilPunctuationMs() == 0;
+    }
+
+    /** Runs due wall-clock punctuations, then processes records until the deadline. A transaction must be open. */
+    void process(long nowMs, long deadlineMs) {
         if (commitsStart) {
-            transaction.open(nowMs);
+            // Otherwise a restart would choose a later start offset and skip records.
             commitsStart = false;
             context.requestCommit();
         }
+        if (untilPunctuationMs() == 0) {
+            context.punctuations()
+                    .punctuate(
+                            PunctuationType.WALL_CLOCK_TIME,
+                            context.environment().clock().nowMs(),
+                            this::punctuate);
+        }
+        int clockStride = 1;
+        while (processBatch(nowMs, deadlineMs, clockStride) && !isFull()) {
+            clockStride = FAST_CLOCK_STRIDE;
+        }
     }
 
-    /**
-     * Processes records until the step is long enough, or a commit is wanted: some processors take long for one record.
-     *
-     * @param commitIntervalMs after which a commit is due
-     * @return whether there was one
-     */
-    boolean process(long nowMs, long commitIntervalMs) {
-        long endMs = nowMs + Math.min(MAX_STEP_MS, commitIntervalMs);
-        int processed = 0;
-        while (processed < RECORDS_PER_STEP && !search.isFull() && queues.mayProcess(nowMs, lag)) {
-            // already to look for a record: one that is skipped, and its dead letter, belong to the transaction as well
-            transaction.open(nowMs);
+    /** Returns whether a whole batch was processed and the turn may continue. */
+    private boolean processBatch(long nowMs, long deadlineMs, int clockStride) {
+        int checkedQueues = -1;
+        int untilClock = clockStride;
+        for (int count = 0; count < BATCH_RECORDS; count++) {
+            // Nothing is fetched during a turn, so the decision holds until a queue runs empty.
+            int nonEmptyQueues = queues.nonEmptyCount();
+            if (nonEmptyQueues != checkedQueues && !inputs.mayProcess(nowMs)) {
+                return false;
+            }
+            checkedQueues = nonEmptyQueues;
             InputQueue queue = queues.earliest();
             if (queue == null) {
-                break;
+                return false;
             }
-            process(queue);
-            processed++;
-            if (context.isCommitRequested() || context.environment().monotonicMs() >= endMs) {
-                break;
+            processNext(queue);
+            records++;
+            if (context.isCommitRequested() || search.isFull() || isHeldOutputFull()) {
+                return false;
+            }
+            if (--untilClock == 0) {
+                if (context.environment().monotonicMs() >= deadlineMs) {
+                    return false;
+                }
+                untilClock = clockStride;
             }
         }
-        records += processed;
-        return processed > 0;
+        return true;
     }
 
-    private void process(InputQueue queue) {
+    private void processNext(InputQueue queue) {
         InputRecord next = queue.take();
         context.cursor()
                 .enterRecord(queue.partition(), next.raw(), next.record().timestamp());
@@ -310,17 +202,6 @@ final class RecordPipeline implements TransactionParticipant {
         if (context.punctuations().isStreamTimeDue(streamTime)) {
             context.punctuations().punctuate(PunctuationType.STREAM_TIME, streamTime, this::punctuate);
         }
-    }
-
-    /** Runs the wall-clock punctuations that are due, and returns whether there was one. */
-    boolean punctuateWallClock(long nowMs) {
-        long wallClockMs = context.environment().clock().nowMs();
-        if (!context.punctuations().isWallClockDue(wallClockMs)) {
-            return false;
-        }
-        transaction.open(nowMs);
-        context.punctuations().punctuate(PunctuationType.WALL_CLOCK_TIME, wallClockMs, this::punctuate);
-        return true;
     }
 
     /** Returns in how many milliseconds the next wall-clock punctuation is due; {@link Long#MAX_VALUE} if there is none. */
@@ -382,13 +263,24 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     @Override
+    public void sealed(Map<TopicPartition, Long> offsets) {
+        context.punctuations().seal();
+        search.sealed();
+        context.transactionBeginsAt(offsets);
+        context.clearCommitRequest();
+        context.heldOutput().hold();
+    }
+
+    @Override
     public void committed() {
         context.punctuations().commit();
         search.committed();
         faults.committed();
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        transaction.committed().forEach((partition, position) -> offsets.put(partition, position.offset()));
-        context.transactionBeginsAt(offsets);
+    }
+
+    @Override
+    public void releaseOutput() {
+        context.heldOutput().release();
     }
 
     @Override
@@ -403,18 +295,18 @@ final class RecordPipeline implements TransactionParticipant {
         faults.rewound();
         restoringFeeds.forEach(StoreFeed::close); // all is restored
         context.time().restart();
-        lost.clear();
+        context.clearCommitRequest();
+        context.heldOutput().discard();
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (InputQueue queue : queues.all()) {
             OffsetAndMetadata position = committed.get(queue.partition());
             long offset = position == null ? startOffset(queue.partition()) : position.offset();
             CommittedTime time = position == null ? CommittedTime.NONE : CommittedTime.decode(position.metadata());
-            queue.reset(offset, time.partitionTime());
+            inputs.seek(queue, offset, time.partitionTime());
             offsets.put(queue.partition(), offset);
             context.time().advance(time.partitionTime());
             time.closings().forEach(context.time()::close);
-            input.seek(queue.partition(), offset);
-            commitsStart |= position == null && startOffsets.isMoving(queue.partition());
+            commitsStart |= position == null && inputs.startOffsets().isMoving(queue.partition());
         }
         context.transactionBeginsAt(offsets);
         graph.init();
@@ -422,24 +314,11 @@ final class RecordPipeline implements TransactionParticipant {
 
     private long startOffset(TopicPartition partition) {
         try {
-            return startOffsets.of(partition);
+            return inputs.startOffsets().of(partition);
         } catch (StreamsException e) {
             throw e; // what the program asks for cannot be done
         } catch (KafkaException e) {
             throw LogCallFailedException.beforeReading(e);
-        }
-    }
-
-    /** Closes processors, transaction and stores; the first failure is thrown when all are closed. */
-    void close() {
-        try {
-            closeProcessors();
-        } finally {
-            try {
-                transaction.close();
-            } finally {
-                context.stores().close();
-            }
         }
     }
 }

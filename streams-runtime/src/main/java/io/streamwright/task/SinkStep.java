@@ -1,14 +1,19 @@
 package io.streamwright.task;
 
+import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.input.RecordBytes;
+import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.output.Output;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +112,8 @@ final class SinkStep extends GraphNode {
             Record<@Nullable Object, @Nullable Object> record) {
         KafkaException refusal = output.lookUp(topic);
         for (int attempt = 1; refusal != null; attempt++) {
-            if (!isTriedAgain(topic, null, key, value, record, refusal, attempt)) {
+            Send send = new Send(topic, null, key, value, record.headers().toArray(), record);
+            if (!send.shouldRetry(refusal, attempt)) {
                 return;
             }
             refusal = output.lookUp(topic);
@@ -136,31 +142,24 @@ final class SinkStep extends GraphNode {
             byte @Nullable [] value,
             Record<@Nullable Object, @Nullable Object> record) {
         Header[] headers = record.headers().toArray();
-        KafkaException refusal = output.send(topic, partition, record.timestamp(), key, value, headers);
-        for (int attempt = 1; refusal != null; attempt++) {
-            if (!isTriedAgain(topic, partition, key, value, record, refusal, attempt)) {
-                return;
-            }
-            refusal = output.send(topic, partition, record.timestamp(), key, value, headers);
+        HeldOutput held = task.heldOutput();
+        if (held.isHolding()) {
+            held.add(
+                    new Send(
+                            topic,
+                            partition,
+                            HeldOutput.copy(key),
+                            HeldOutput.copy(value),
+                            HeldOutput.copy(headers),
+                            record),
+                    RecordBytes.of(key, value, headers)
+                            + RecordBytes.of(task.cursor().raw()));
+            return;
         }
-    }
-
-    private boolean isTriedAgain(
-            String topic,
-            @Nullable Integer partition,
-            byte @Nullable [] key,
-            byte @Nullable [] value,
-            Record<@Nullable Object, @Nullable Object> record,
-            KafkaException refusal,
-            int attempt) {
-        // a record of Kafka's cannot be made with a negative partition, which is what may have been refused
-        Integer shown = partition == null || partition < 0 ? null : partition;
-        return faults.isTriedAgain(
-                task.faultContext(this),
-                new ProducerRecord<>(topic, shown, record.timestamp(), key, value, record.headers()),
-                "a record for topic " + topic + " with key " + shortened(record.key()) + " is refused",
-                refusal,
-                attempt);
+        KafkaException refusal = output.send(topic, partition, record.timestamp(), key, value, headers);
+        if (refusal != null) {
+            new Send(topic, partition, key, value, headers, record).handle(refusal);
+        }
     }
 
     private static String shortened(@Nullable Object key) {
@@ -192,4 +191,57 @@ final class SinkStep extends GraphNode {
 
     @Override
     void close() {}
+
+    /** A held or rejected output record, with the context that the production exception handler gets. */
+    private final class Send implements Runnable {
+        private final String topic;
+        private final @Nullable Integer partition;
+        private final long timestamp;
+        private final byte @Nullable [] key;
+        private final byte @Nullable [] value;
+        private final Header[] headers;
+        private final @Nullable Object keyForMessages;
+        private final long inputTimestamp = task.cursor().inputTimestamp();
+        private final @Nullable TopicPartition inputPartition = task.cursor().partition();
+        private final @Nullable LogRecord input = task.cursor().raw();
+
+        Send(
+                String topic,
+                @Nullable Integer partition,
+                byte @Nullable [] key,
+                byte @Nullable [] value,
+                Header[] headers,
+                Record<@Nullable Object, @Nullable Object> record) {
+            this.topic = topic;
+            this.partition = partition;
+            this.timestamp = record.timestamp();
+            this.key = key;
+            this.value = value;
+            this.headers = headers;
+            this.keyForMessages = record.key();
+        }
+
+        @Override
+        public void run() {
+            handle(output.send(topic, partition, timestamp, key, value, headers));
+        }
+
+        void handle(@Nullable KafkaException firstRefusal) {
+            KafkaException refusal = firstRefusal;
+            for (int attempt = 1; refusal != null && shouldRetry(refusal, attempt); attempt++) {
+                refusal = output.send(topic, partition, timestamp, key, value, headers);
+            }
+        }
+
+        boolean shouldRetry(KafkaException refusal, int attempt) {
+            // ProducerRecord rejects a negative partition, which may be the reason for the refusal.
+            Integer shown = partition == null || partition < 0 ? null : partition;
+            return faults.isTriedAgain(
+                    task.faultContext(SinkStep.this, inputTimestamp, inputPartition, input),
+                    new ProducerRecord<>(topic, shown, timestamp, key, value, List.of(headers)),
+                    "a record for topic " + topic + " with key " + shortened(keyForMessages) + " is refused",
+                    refusal,
+                    attempt);
+        }
+    }
 }

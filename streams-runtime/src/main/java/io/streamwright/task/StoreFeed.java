@@ -44,7 +44,7 @@ final class StoreFeed {
     StoreFeed(SubTopology part, TaskContext context, RecordHandlers handlers, TimestampExtractor defaultExtractor) {
         this.context = context;
         NoOutput output = new NoOutput(part.id());
-        this.faults = new RecordFaults(handlers.withoutLetters(), output);
+        this.faults = new RecordFaults(handlers.withoutLetters(), output, context.heldOutput());
         this.graph = new ProcessorGraph(part, context, output, faults, defaultExtractor);
         this.source = graph.source(part.nodes().get(0).name());
     }
@@ -65,7 +65,7 @@ final class StoreFeed {
     }
 
     void add(FetchedRecords fetched) {
-        queue(fetched.partition()).add(fetched);
+        queue(fetched.partition()).add(fetched, Long.MAX_VALUE);
     }
 
     private InputQueue queue(TopicPartition partition) {

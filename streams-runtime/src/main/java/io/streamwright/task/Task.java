@@ -1,70 +1,91 @@
 package io.streamwright.task;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.FetchedRecords;
+import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
+import io.streamwright.store.TaskStores;
+import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.store.view.TaskView;
+import io.streamwright.task.TaskPhase.Event;
+import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.InputQueues;
+import io.streamwright.task.input.StartOffsets;
 import io.streamwright.task.input.TaskInput;
+import io.streamwright.task.input.TaskInputs;
+import io.streamwright.task.output.Output;
+import io.streamwright.task.output.TransactionOutput;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.TaskTransaction;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionFailedException;
 import io.streamwright.transaction.TransactionResources;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one sub-topology on one partition of its inputs, from its opening to its end.
+ * Runs one sub-topology on one partition of its inputs.
  *
- * <p>Owner: the worker that holds it; {@link #step} is called again and again and never blocks for long. Times are those of a clock
- * that never goes back, in milliseconds.
+ * <p>{@link TaskPhase} has the life cycle, and {@link #step} the work of each phase. A task commits by itself when its
+ * transaction is full or a commit was requested. Its worker schedules the commits that are due by time.
+ *
+ * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
  */
 public final class Task {
+    /** The time after which a step takes no further record. */
+    public static final long TURN_MS = 5;
+
     private static final Logger LOG = LoggerFactory.getLogger(Task.class);
 
-    /**
-     * How long closing waits before the log is asked again. A handler may want any pause; a transaction that is given up is settled
-     * by the id's next owner.
-     */
-    private static final long LONGEST_PAUSE_WHILE_CLOSING_MS = 5_000;
+    /** The longest backoff that a closing task waits for. The id's next owner resolves an abandoned transaction. */
+    private static final long MAX_BACKOFF_WHILE_CLOSING_MS = 5_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
 
     private final TaskId id;
     private final TaskSettings settings;
+    private final TaskContext context;
+    private final RecordFaults faults;
+    private final TaskInputs inputs;
     private final RecordPipeline pipeline;
     private final TaskTransaction transaction;
-    private final TaskEnvironment environment;
     private final Owner owner;
-    private Phase phase = Phase.RUNNING;
-    private @Nullable TaskFailure failure;
-    private @Nullable PendingLetters letters;
-    private boolean closeWhenWritten;
-    /** Whether it closes because of a failure. */
-    private boolean givenUp;
 
-    private long resumeAtMs = Long.MIN_VALUE;
+    private TaskPhase phase = TaskPhase.RUNNING;
     private boolean started;
+    private boolean closeRequested;
+    private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
 
+    /** Set in {@link TaskPhase#AWAITING_COMMIT}. */
+    private @Nullable DeferredError deferred;
+
+    /** Set in {@link TaskPhase#WRITING_DEAD_LETTERS}. */
+    private @Nullable DeadLetters deadLetters;
+
+    /** The reported failure, until the worker takes it. */
+    private @Nullable TaskFailure failure;
+
     /**
-     * Makes a task; its transactional id is opened by the first steps.
+     * Creates a task and opens its stores. Its first steps open the transactional id.
      *
-     * @param definition what it runs on which partitions
-     * @param environment what its processors are told
-     * @param settings its limits
-     * @param input the reader that feeds it; its worker assigns the partitions
-     * @param resources what its transaction works with
-     * @param events takes the log's answers to the worker's mailbox; called by threads of the log
-     * @param partitionCount returns how many partitions an output topic has, which may create it
+     * @param input the worker's reader, with the task's partitions assigned
+     * @param events posts the log's responses to the worker's mailbox; called by threads of the log
+     * @param partitionCount returns the number of partitions of an output topic, which it may create
      */
     public Task(
             TaskDefinition definition,
@@ -75,66 +96,50 @@ public final class Task {
             Consumer<TransactionEvent> events,
             ToIntFunction<String> partitionCount) {
         this.id = environment.taskId();
-        this.environment = environment;
         this.settings = settings;
         this.commitIntervalMs = settings.commitIntervalMs();
-        this.pipeline = new RecordPipeline(
-                definition,
-                environment,
-                settings,
-                input,
-                resources.log().topics(),
-                (stores, participant) -> new TaskTransaction(resources, stores, participant, events),
-                partitionCount);
-        this.transaction = pipeline.transaction();
         this.owner = new Owner("task " + id);
+        this.context = new TaskContext(
+                environment,
+                definition.subTopology(),
+                definition.globals(),
+                cursor -> TaskStores.open(new TaskStoresOptions(
+                        environment.taskId(),
+                        environment.stateDirectory().toPath(),
+                        definition.stores(),
+                        cursor,
+                        new StoreContext(environment, cursor),
+                        settings.stateMemoryMaxBytes())));
+        try {
+            Output output = new TransactionOutput(this::append, partitionCount);
+            this.faults = new RecordFaults(settings.handlers(), output, context.heldOutput());
+            var graph =
+                    new ProcessorGraph(definition.subTopology(), context, output, faults, settings.defaultExtractor());
+            List<InputQueue> queues = definition.inputs().entrySet().stream()
+                    .map(source -> new InputQueue(source.getKey(), graph.source(source.getValue())))
+                    .toList();
+            this.inputs = new TaskInputs(
+                    id,
+                    new InputQueues(queues, settings.maxIdleMs()),
+                    new StartOffsets(resources.log().topics(), definition.offsetResets(), environment.clock()),
+                    input,
+                    settings.maxBufferedRecords());
+            this.pipeline = new RecordPipeline(definition, settings, context, graph, faults, inputs);
+            this.transaction = new TaskTransaction(resources, context.stores(), pipeline, events);
+        } catch (RuntimeException e) {
+            context.stores().close();
+            throw e;
+        }
     }
 
-    private enum Phase {
-        /** Processes, or gets ready to. Ended by a failure or a request to close. */
-        RUNNING,
-        /** Takes its transaction back and writes the dead letters of what failed. Ended when they are written, or cannot be. */
-        WRITING_LETTERS,
-        /** Its transaction was taken back and somebody has to decide. Ended by {@link #resume} or a request to close. */
-        FAILED,
-        /** Commits what is open, then closes. */
-        CLOSING,
-        /** Holds nothing any more. */
-        CLOSED
-    }
-
-    public TaskId id() {
-        return id;
-    }
-
-    /** Takes over what was read of one of its partitions. */
-    public void add(FetchedRecords fetched) {
-        owner.check();
-        pipeline.add(fetched);
-    }
-
-    /** Returns whether records of a partition are wanted now: the task processes, and not too many of them wait already. */
-    public boolean wants(TopicPartition partition) {
-        return started
-                && phase == Phase.RUNNING
-                && !pipeline.isLost(partition)
-                && pipeline.waiting(partition) < settings.maxBufferedRecords();
-    }
-
-    /**
-     * An input offset is not on the log any more. The task goes on elsewhere if the source says where, when it has processed what
-     * was fetched before; else it fails.
-     *
-     * @param offset what was to be read
-     */
-    public void inputLost(TopicPartition partition, long offset) {
-        owner.check();
-        pipeline.inputLost(partition, offset);
-    }
-
-    /** Returns whether the task was ready to process at least once: its stores are restored. */
-    public boolean isStarted() {
-        return started;
+    /** Lets the sinks be built before the transaction, which needs the finished pipeline. */
+    private void append(
+            TopicPartition partition,
+            long timestamp,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            Header[] headers) {
+        transaction.append(partition, timestamp, key, value, headers);
     }
 
     /** Does a bounded amount of work, and returns whether there was any. */
@@ -143,9 +148,10 @@ public final class Task {
         try {
             return switch (phase) {
                 case RUNNING -> run(nowMs);
+                case AWAITING_COMMIT -> awaitCommit(nowMs);
+                case WRITING_DEAD_LETTERS -> writeDeadLetters(nowMs);
+                case CLOSING, CLOSING_AFTER_FAILURE -> continueClosing(nowMs);
                 case FAILED, CLOSED -> false;
-                case WRITING_LETTERS -> writeLetters(nowMs);
-                case CLOSING -> goOnClosing(nowMs);
             };
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
             failed(e, nowMs);
@@ -153,275 +159,344 @@ public final class Task {
         }
     }
 
+    /** Handles a response of the log. */
+    public void on(TransactionEvent event, long nowMs) {
+        guarded(() -> event.deliver(nowMs), nowMs);
+    }
+
+    private void guarded(Runnable action, long nowMs) {
+        owner.check();
+        try {
+            action.run();
+        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
+            failed(e, nowMs);
+        }
+    }
+
+    private void move(Event event) {
+        phase = phase.after(event, closeRequested);
+    }
+
+    // ---- processing and committing
+
     private boolean run(long nowMs) {
         if (nowMs < resumeAtMs) {
             return false;
         }
-        if (!transaction.isReady()) {
-            return transaction.step(nowMs);
+        if (transaction.step(nowMs)) {
+            return true;
         }
-        started = true;
-        if (transaction.isIdle() && nowMs < transaction.notBeforeMs()) {
+        if (!started) {
+            started = transaction.isReady();
+            return started;
+        }
+        if (endIfRequired(nowMs)) {
+            return true;
+        }
+        if (!mayProcess() || nowMs < transaction.notBeforeMs()) {
             return false;
         }
-        if (endIfDue(nowMs)) {
-            return true;
+        inputs.skipGaps();
+        if (!pipeline.hasWork(nowMs)) {
+            return false;
         }
-        pipeline.prepareInputs(nowMs);
-        boolean punctuated = pipeline.punctuateWallClock(nowMs);
-        boolean worked = pipeline.process(nowMs, commitIntervalMs) || punctuated;
-        return endIfDue(environment.monotonicMs()) || worked;
+        transaction.open(nowMs);
+        pipeline.process(nowMs, nowMs + Math.min(TURN_MS, commitIntervalMs));
+        if (commitIntervalMs == 0) {
+            context.requestCommit();
+        }
+        endIfRequired(context.environment().monotonicMs());
+        return true;
     }
 
-    /** Commits what is due, and takes back what has become too old for the log. */
-    private boolean endIfDue(long nowMs) {
-        if (transaction.openForMs(nowMs) >= settings.transactionTimeoutMs()) {
-            transaction.tooOld(tooOld(nowMs), nowMs);
+    private boolean mayProcess() {
+        return transaction.isReady() || (transaction.isCommitting() && pipeline.mayOverlap());
+    }
+
+    /** Aborts a transaction that is too old for the log, or commits a full one. Returns whether it did either. */
+    private boolean endIfRequired(long nowMs) {
+        if (!transaction.isOpen()) {
+            return false;
+        }
+        long ageMs = transaction.openForMs(nowMs);
+        if (ageMs >= settings.transactionTimeoutMs()) {
+            transaction.tooOld(
+                    new TimeoutException("the transaction is open for " + ageMs
+                            + " ms, longer than transaction.timeout.ms=" + settings.transactionTimeoutMs()
+                            + "; raise producer.transaction.timeout.ms or make the processors faster"),
+                    nowMs);
             return true;
         }
-        if (isCommitDue(nowMs)) {
+        if (pipeline.isFull()) {
             transaction.commit(nowMs);
             return true;
         }
         return false;
     }
 
-    /** Changes how long a transaction stays open at most before it is committed; 0 commits each record by itself. */
+    /** Returns when the work that {@link #commit} would commit started; {@link Long#MAX_VALUE} if it cannot commit. */
+    public long committableSinceMs() {
+        return phase == TaskPhase.RUNNING && transaction.isOpen() ? transaction.workSinceMs() : NEVER;
+    }
+
+    /** Starts the commit of the open transaction. See {@link #committableSinceMs}. */
+    public void commit(long nowMs) {
+        context.requestCommit();
+        guarded(() -> endIfRequired(nowMs), nowMs);
+    }
+
+    /** Commits in the next step, including writes that a test made directly to a store. */
+    public void requestCommit(long nowMs) {
+        owner.check();
+        if (transaction.isIdle()) {
+            if (context.stores().uncommittedBytes() == 0) {
+                return;
+            }
+            transaction.open(nowMs);
+        }
+        context.requestCommit();
+    }
+
+    /** Changes the commit interval; 0 commits each record by itself. */
     public void commitEvery(long intervalMs) {
         owner.check();
         commitIntervalMs = intervalMs;
     }
 
-    /** Commits, in the next step, what was done since the last commit, also by somebody who wrote to a store from outside. */
-    public void requestCommit(long nowMs) {
-        owner.check();
-        if (transaction.isIdle()) {
-            if (pipeline.uncommittedBytes() == 0) {
-                return;
-            }
-            transaction.open(nowMs);
-        }
-        pipeline.requestCommit();
+    public long commitIntervalMs() {
+        return commitIntervalMs;
     }
 
-    /**
-     * Takes back what was done since the last commit. The task is to be rewound when the log has answered.
-     *
-     * @param cause why, for the log line
-     */
+    /** Rolls back all work since the last commit. No commit may be in flight. */
     public void abort(Throwable cause, long nowMs) {
         owner.check();
         transaction.abort(cause, nowMs);
     }
 
-    private TimeoutException tooOld(long nowMs) {
-        return new TimeoutException("the transaction is open for " + transaction.openForMs(nowMs)
-                + " ms, longer than transaction.timeout.ms=" + settings.transactionTimeoutMs()
-                + "; raise producer.transaction.timeout.ms or make the processors faster");
-    }
-
-    private boolean isCommitDue(long nowMs) {
-        boolean requested = pipeline.takeCommitRequest();
-        if (transaction.isIdle()) {
-            return false;
-        }
-        return requested
-                || pipeline.isTransactionFull()
-                || transaction.openForMs(nowMs) >= commitIntervalMs
-                || (settings.uncommittedMaxBytes() >= 0
-                        && pipeline.uncommittedBytes() > settings.uncommittedMaxBytes());
-    }
-
-    /** Handles an answer of the log to the task's transaction. */
-    public void on(TransactionEvent event, long nowMs) {
-        owner.check();
-        try {
-            transaction.on(event, nowMs);
-        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
-            failed(e, nowMs);
-        }
-    }
+    // ---- failures
 
     private void failed(Throwable error, long nowMs) {
         LogCallFailedException call = LogCallFailedException.in(error);
-        String where = call == null || call.isByTheProgram() ? pipeline.whereabouts() : "";
+        String where = call == null || call.isByTheProgram() ? context.whereabouts() : "";
+        if (transaction.isCommitting()) {
+            // The error belongs to the next transaction, and must not affect the one that is committing.
+            context.heldOutput().discard();
+            deferred = new DeferredError(error, where);
+            move(Event.FAILURE_DEFERRED);
+        } else {
+            recover(error, where, nowMs);
+        }
+    }
+
+    private boolean awaitCommit(long nowMs) {
+        DeferredError pending = requireNonNull(deferred);
+        if (transaction.isReady()) {
+            deferred = null;
+            move(Event.COMMIT_DECIDED);
+            recover(pending.error(), pending.where(), nowMs);
+            return true;
+        }
+        if (closeRequested && !transaction.isEndingBy(nowMs + MAX_BACKOFF_WHILE_CLOSING_MS)) {
+            LOG.warn(
+                    "task {} closes before a failure could be handled; its input is not committed",
+                    id,
+                    pending.error());
+            close();
+            return true;
+        }
+        return transaction.step(nowMs);
+    }
+
+    private void recover(Throwable error, String where, long nowMs) {
+        LogCallFailedException call = LogCallFailedException.in(error);
         try {
             if (call != null) {
                 transaction.failed(call, nowMs);
-            } else if (error instanceof TransactionFailedException hopeless) {
-                suspend(new TaskFailure(id, "", hopeless));
+            } else if (error instanceof TransactionFailedException) {
+                report(new TaskFailure(id, "", error));
             } else {
-                TaskFailure fault = error instanceof TaskFailure known ? known : new TaskFailure(id, where, error);
-                fail(fault);
-                transaction.abort(fault, nowMs);
+                abortAndReport(error instanceof TaskFailure known ? known : new TaskFailure(id, where, error), nowMs);
             }
-        } catch (TransactionFailedException hopeless) {
-            suspend(new TaskFailure(id, where, hopeless));
-        } catch (RuntimeException e) {
-            // taking back failed as well: the transaction begins from the start when the task goes on
-            e.addSuppressed(error);
-            suspend(new TaskFailure(id, where, e));
-        }
-        if (letters != null) {
-            letters.takenBack();
+        } catch (TransactionFailedException fatal) {
+            report(new TaskFailure(id, where, fatal));
+        } catch (RuntimeException rollbackFailure) {
+            rollbackFailure.addSuppressed(error);
+            report(new TaskFailure(id, where, rollbackFailure));
         }
     }
 
-    /** Nobody hears of a failure before its dead letters are written: the application may end with it. */
-    private void fail(TaskFailure fault) {
-        if (fault.deadLetters().isEmpty() || phase != Phase.RUNNING) {
-            suspend(fault);
+    /** Dead letters are written before the failure is reported, because the report may stop the application. */
+    private void abortAndReport(TaskFailure fault, long nowMs) {
+        if (!fault.deadLetters().isEmpty() && (phase == TaskPhase.RUNNING || phase == TaskPhase.CLOSING)) {
+            deadLetters = new DeadLetters(fault, transaction.counters().commits());
+            move(Event.DEAD_LETTERS_PENDING);
         } else {
-            letters = new PendingLetters(fault);
-            phase = Phase.WRITING_LETTERS;
+            report(fault);
         }
+        transaction.abort(fault, nowMs);
     }
 
-    private void suspend(TaskFailure fault) {
-        if (failure == null && (phase == Phase.FAILED || givenUp)) {
-            LOG.debug("task {} has failed, and taking back what it did fails as well", id, fault);
-            return; // somebody has decided already
+    private boolean writeDeadLetters(long nowMs) {
+        DeadLetters pending = requireNonNull(deadLetters);
+        if (transaction.counters().commits() > pending.commitsBefore()) {
+            deadLetters = null;
+            report(pending.failure());
+            return true;
         }
-        PendingLetters unwritten = letters;
-        letters = null;
-        failure = unwritten == null || unwritten.failure() == fault ? fault : unwritten.unwritten(fault);
-        if (phase == Phase.RUNNING || phase == Phase.WRITING_LETTERS) {
-            givenUp = closeWhenWritten;
-            phase = closeWhenWritten ? Phase.CLOSING : Phase.FAILED;
-        }
-    }
-
-    private boolean writeLetters(long nowMs) {
-        PendingLetters pending = letters;
-        if (pending == null) {
-            throw new IllegalStateException("task " + id + " writes dead letters and has none");
-        }
-        if (closeWhenWritten && pausesLong(nowMs)) {
-            suspend(new TaskFailure(
+        if (closeRequested && transaction.notBeforeMs() > nowMs + MAX_BACKOFF_WHILE_CLOSING_MS) {
+            report(new TaskFailure(
                     id, "", new StreamsException("the application closes before the time of the next attempt")));
             return true;
         }
-        if (!transaction.isReady()) {
+        if (!transaction.isReady() || nowMs < transaction.notBeforeMs()) {
             return transaction.step(nowMs);
         }
-        if (nowMs < transaction.notBeforeMs()) {
-            return false;
-        }
-        if (pending.areHandedOver()) {
-            suspend(pending.failure());
-            return true;
-        }
-        pending.handedOver();
-        transaction.commitAside(() -> pipeline.write(pending.letters()), nowMs);
+        transaction.commitAside(() -> faults.write(pending.failure().deadLetters()), nowMs);
         return true;
     }
 
-    private boolean pausesLong(long nowMs) {
-        long latestMs = nowMs + LONGEST_PAUSE_WHILE_CLOSING_MS;
-        return transaction.isReady()
-                ? transaction.notBeforeMs() > latestMs
-                : transaction.nextStepMs() > latestMs && !transaction.isEndingBy(latestMs);
+    private void report(TaskFailure fault) {
+        if (failure == null && (phase == TaskPhase.FAILED || phase == TaskPhase.CLOSING_AFTER_FAILURE)) {
+            LOG.debug("task {} has already reported a failure, and its rollback failed too", id, fault);
+            return;
+        }
+        if (deferred != null) {
+            fault.addSuppressed(deferred.error());
+        }
+        failure = deadLetters == null ? fault : deadLetters.notWritten(fault);
+        deferred = null;
+        deadLetters = null;
+        move(Event.FAILURE_REPORTED);
     }
 
-    /** Returns why the task does not go on by itself, once for each failure. */
+    /** Returns the failure that stopped the task, once. */
     public Optional<TaskFailure> takeFailure() {
         Optional<TaskFailure> taken = Optional.ofNullable(failure);
         failure = null;
         return taken;
     }
 
-    /** Tries again after a failure, not before the given time. */
+    /** Lets a failed task try again, not before the given time. */
     public void resume(long notBeforeMs) {
         owner.check();
-        if (phase == Phase.FAILED) {
-            phase = Phase.RUNNING;
+        if (phase == TaskPhase.FAILED) {
             resumeAtMs = notBeforeMs;
+            move(Event.RESUMED);
         }
     }
 
-    /** Commits what is open and closes, in later steps. */
+    // ---- closing
+
+    /** Commits all work and closes, in later steps. */
     public void requestClose() {
         owner.check();
-        closeWhenWritten = phase == Phase.WRITING_LETTERS;
-        givenUp |= phase == Phase.FAILED;
-        if (phase == Phase.RUNNING || phase == Phase.FAILED) {
-            phase = Phase.CLOSING;
+        closeRequested = true;
+        move(Event.CLOSE_REQUESTED);
+    }
+
+    private boolean continueClosing(long nowMs) {
+        if (transaction.isEndingBy(nowMs + MAX_BACKOFF_WHILE_CLOSING_MS)) {
+            return transaction.step(nowMs);
         }
+        if (phase == TaskPhase.CLOSING && transaction.isOpen()) {
+            transaction.commit(nowMs);
+        } else {
+            drop();
+        }
+        return true;
+    }
+
+    /** Closes at once, and reports an exception of a closing processor through {@link #takeFailure}. */
+    public void drop() {
+        boolean reportedBefore = phase == TaskPhase.CLOSING_AFTER_FAILURE;
+        try {
+            close();
+        } catch (RuntimeException e) {
+            if (reportedBefore) {
+                LOG.debug("task {} has already reported a failure, and closing it failed too", id, e);
+            } else {
+                report(new TaskFailure(id, context.whereabouts(), e));
+            }
+        }
+    }
+
+    /** Closes at once. Uncommitted work is dropped here, and on the log by the transactional id's next owner. */
+    public void close() {
+        owner.check();
+        if (isClosed()) {
+            return;
+        }
+        move(Event.RESOURCES_RELEASED);
+        context.heldOutput().discard();
+        LastSteps.take(List.of(pipeline::closeProcessors, transaction::close, context.stores()::close, owner::release));
+    }
+
+    // ---- status
+
+    public TaskId id() {
+        return id;
+    }
+
+    public TaskInputs inputs() {
+        return inputs;
+    }
+
+    /** Returns whether the stores were restored at least once. */
+    public boolean isStarted() {
+        return started;
+    }
+
+    /** Returns whether the task takes input. */
+    public boolean isRunning() {
+        return started && phase == TaskPhase.RUNNING;
+    }
+
+    /** Returns whether a commit is in flight. */
+    public boolean isCommitting() {
+        return transaction.isCommitting();
+    }
+
+    /** Returns whether all work is committed or rolled back. */
+    public boolean isIdle() {
+        return phase == TaskPhase.FAILED || transaction.isIdle();
     }
 
     public boolean isClosed() {
-        return phase == Phase.CLOSED;
+        return phase == TaskPhase.CLOSED;
     }
 
-    /** Returns whether everything that the task has done is committed, or taken back. */
-    public boolean isIdle() {
-        return phase == Phase.FAILED || transaction.isIdle();
-    }
-
-    /** Returns the stores by name, as processors see them: with what is written and not committed yet. */
+    /** Returns the stores by name as processors see them, with uncommitted writes. */
     public Map<String, StateStore> stores() {
         owner.check();
-        return pipeline.stores();
+        return context.stores().all();
     }
 
     /** Returns the committed content of the stores, for other threads. */
     public TaskView view() {
-        return pipeline.view();
+        return context.stores().view();
     }
 
-    private boolean goOnClosing(long nowMs) {
-        if (transaction.isEndingBy(nowMs + LONGEST_PAUSE_WHILE_CLOSING_MS)) {
-            return transaction.step(nowMs);
-        }
-        if (transaction.isReady() && !transaction.isIdle() && failure == null) {
-            transaction.commit(nowMs);
-            return true;
-        }
-        close();
-        return true;
-    }
-
-    /** Closes at once: what is not committed is dropped, here and, by the id's next owner, on the log. */
-    public void close() {
-        owner.check();
-        if (phase == Phase.CLOSED) {
-            return;
-        }
-        phase = Phase.CLOSED;
-        pipeline.close();
-        owner.release();
-    }
-
-    /** Closes at once, as {@link #close} does; what a processor throws there is a failure of the task, see {@link #takeFailure}. */
-    public void drop(long nowMs) {
-        try {
-            close();
-        } catch (RuntimeException e) {
-            failed(e, nowMs);
-        }
-    }
-
-    /** Returns how the task stands, for other threads. */
-    public TaskStatus status() {
-        boolean settled = transaction.isIdle() && phase == Phase.RUNNING && pipeline.isDrained();
-        String state = phase == Phase.RUNNING ? transaction.stateName() : phase.name();
-        return new TaskStatus(
-                state,
-                pipeline.records(),
-                pipeline.dropped(),
-                pipeline.faults(),
-                transaction.counters(),
-                pipeline.consumed(),
-                phase == Phase.RUNNING && started && transaction.isReady() ? pipeline.waiting() : Optional.empty(),
-                settled);
-    }
-
-    /** Returns how many iterators are open on the stores, of processors and of queries. */
+    /** Returns how many iterators of processors and queries are open on the stores. */
     public int openIterators() {
-        return pipeline.openIterators();
+        return context.stores().openIterators();
     }
 
-    /** Returns the offsets before which everything is committed, by input partition. */
+    /** Returns a snapshot for other threads. */
+    public TaskStatus status() {
+        InputQueues queues = inputs.queues();
+        boolean processing = isRunning() && (transaction.isReady() || transaction.isCommitting());
+        return new TaskStatus(
+                phase == TaskPhase.RUNNING ? transaction.stateName() : phase.name(),
+                pipeline.records(),
+                context.dropped(),
+                faults.counts(),
+                transaction.counters(),
+                queues.consumedOffsets(),
+                processing ? context.stores().waiting(queues::slowest) : Optional.empty(),
+                isRunning() && transaction.isIdle() && queues.nonEmptyCount() == 0);
+    }
+
+    /** Returns the committed offset of each input partition. */
     public Map<TopicPartition, Long> committedOffsets() {
         owner.check();
         Map<TopicPartition, Long> offsets = new HashMap<>();
@@ -429,29 +504,37 @@ public final class Task {
         return offsets;
     }
 
-    /** Returns until when the task waits after a failure of the log before it tries again; a time that has passed if it does not. */
+    /** Returns the end of the backoff or timeout that the task waits for; a time in the past if there is none. */
     public long waitsUntilMs() {
-        if (phase == Phase.FAILED || phase == Phase.CLOSED) {
+        if (phase == TaskPhase.FAILED || isClosed()) {
             return Long.MIN_VALUE;
         }
         return Math.max(resumeAtMs, transaction.isReady() ? transaction.notBeforeMs() : transaction.nextStepMs());
     }
 
-    /** Returns when the task has something to do even without new data. */
+    /** Returns when {@link #step} has work even without new input or a response. */
     public long nextDeadlineMs(long nowMs) {
-        if (phase == Phase.FAILED || phase == Phase.CLOSED) {
-            return Long.MAX_VALUE; // what it waits for is a message
+        if (phase == TaskPhase.FAILED || isClosed()) {
+            return NEVER;
         }
-        if (!transaction.isReady()) {
-            return Math.max(Math.max(nowMs + 1, transaction.nextStepMs()), resumeAtMs);
+        long backoffEndMs = Math.max(resumeAtMs, transaction.notBeforeMs());
+        if (backoffEndMs > nowMs) {
+            return backoffEndMs;
         }
-        if (phase == Phase.CLOSING) {
-            return nowMs + 1;
+        long punctuationMs = phase == TaskPhase.RUNNING ? pipeline.untilPunctuationMs() : NEVER;
+        long stepMs = Math.max(nowMs, transaction.nextStepMs());
+        return punctuationMs != NEVER && mayProcess() ? Math.min(stepMs, nowMs + punctuationMs) : stepMs;
+    }
+
+    private record DeferredError(Throwable error, String where) {}
+
+    /** A failure whose dead letters are written once the task's commit count exceeds {@code commitsBefore}. */
+    private record DeadLetters(TaskFailure failure, long commitsBefore) {
+        TaskFailure notWritten(Throwable cause) {
+            failure.addSuppressed(new IllegalStateException(
+                    failure.deadLetters().size() + " dead letters of it could not be written: " + cause.getMessage(),
+                    cause));
+            return failure;
         }
-        long punctuationMs = pipeline.untilPunctuationMs();
-        long commitMs =
-                transaction.isIdle() ? Long.MAX_VALUE : Math.max(0, commitIntervalMs - transaction.openForMs(nowMs));
-        long soonest = Math.min(punctuationMs, commitMs);
-        return soonest == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(nowMs + soonest, transaction.notBeforeMs());
     }
 }

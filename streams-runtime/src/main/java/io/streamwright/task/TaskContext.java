@@ -1,10 +1,12 @@
 package io.streamwright.task;
 
+import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TransactionId;
 import io.streamwright.store.TaskStores;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.input.TaskTime;
+import io.streamwright.task.output.HeldOutput;
 import io.streamwright.topology.SubTopology;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,6 +25,7 @@ final class TaskContext {
     private final Cursor cursor = new Cursor();
     private final TaskStores stores;
     private final SubTopology program;
+    private final HeldOutput heldOutput = new HeldOutput();
     private final TaskTime time = new TaskTime();
     private final Punctuations punctuations = new Punctuations();
     private final TaskDefinition.GlobalStores globals;
@@ -66,6 +69,10 @@ final class TaskContext {
         return punctuations;
     }
 
+    HeldOutput heldOutput() {
+        return heldOutput;
+    }
+
     TaskStores stores() {
         return stores;
     }
@@ -92,15 +99,16 @@ final class TaskContext {
         return dropped;
     }
 
-    /** Returns where the task stands, for a handler of faults. */
+    /** Returns the context of the current record, for an exception handler. */
     FaultContext faultContext(GraphNode node) {
+        return faultContext(node, cursor.inputTimestamp(), cursor.partition(), cursor.raw());
+    }
+
+    /** Returns the context of an earlier input record. */
+    FaultContext faultContext(
+            GraphNode node, long timestamp, @Nullable TopicPartition partition, @Nullable LogRecord raw) {
         return new FaultContext(
-                environment.taskId(),
-                node.name(),
-                program.label(node.name()),
-                cursor.inputTimestamp(),
-                cursor.partition(),
-                cursor.raw());
+                environment.taskId(), node.name(), program.label(node.name()), timestamp, partition, raw);
     }
 
     /** Returns where the work stands, in words for messages. */
@@ -134,10 +142,7 @@ final class TaskContext {
         return commitRequested;
     }
 
-    /** Returns whether a processor asked for a commit since the last call. */
-    boolean takeCommitRequest() {
-        boolean requested = commitRequested;
+    void clearCommitRequest() {
         commitRequested = false;
-        return requested;
     }
 }

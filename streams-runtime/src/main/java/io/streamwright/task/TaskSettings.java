@@ -9,6 +9,7 @@ import io.streamwright.task.fault.RecordHandlers;
  * @param commitIntervalMs how long a transaction stays open at most before it is committed, in milliseconds
  * @param transactionTimeoutMs how old a transaction may become before the log aborts it, in milliseconds
  * @param uncommittedMaxBytes how much its stores may hold uncommitted before it commits early; negative: no limit
+ * @param heldOutputMaxBytes how much output it may hold during a commit before it stops processing
  * @param maxIdleMs value of {@code max.task.idle.ms}
  * @param maxBufferedRecords how many records of a partition may wait before it is paused
  * @param stateMemoryMaxBytes the process's budget for committed state on the heap
@@ -19,6 +20,7 @@ public record TaskSettings(
         long commitIntervalMs,
         long transactionTimeoutMs,
         long uncommittedMaxBytes,
+        long heldOutputMaxBytes,
         long maxIdleMs,
         int maxBufferedRecords,
         long stateMemoryMaxBytes,
@@ -32,6 +34,7 @@ public record TaskSettings(
                 commitIntervalMs,
                 transactionTimeoutMs,
                 uncommittedMaxBytes < 0 ? uncommittedMaxBytes : uncommittedMaxBytes / shares,
+                heldOutputMaxBytes / shares,
                 maxIdleMs,
                 maxBufferedRecords,
                 stateMemoryMaxBytes,

@@ -1,24 +1,27 @@
 package io.streamwright.transaction;
 
+import static io.streamwright.transaction.TransactionState.ABORTING;
+import static io.streamwright.transaction.TransactionState.ABORT_BACKOFF;
+import static io.streamwright.transaction.TransactionState.BEGINNING;
+import static io.streamwright.transaction.TransactionState.CLOSED;
+import static io.streamwright.transaction.TransactionState.COMMITTING;
+import static io.streamwright.transaction.TransactionState.COMMIT_BACKOFF;
+import static io.streamwright.transaction.TransactionState.IDLE;
+import static io.streamwright.transaction.TransactionState.OPEN;
+import static io.streamwright.transaction.TransactionState.OPENING;
+import static io.streamwright.transaction.TransactionState.REINITIALIZING;
+import static io.streamwright.transaction.TransactionState.RESTORING;
+import static io.streamwright.transaction.TransactionState.REWINDING;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Throwables;
 import io.streamwright.errors.TransactionErrorResponse.Action;
 import io.streamwright.log.CommitResult;
 import io.streamwright.store.RestoreProcess;
 import io.streamwright.store.TaskStores;
-import io.streamwright.transaction.TransactionState.Aborting;
-import io.streamwright.transaction.TransactionState.Closed;
-import io.streamwright.transaction.TransactionState.Committing;
-import io.streamwright.transaction.TransactionState.Ending;
-import io.streamwright.transaction.TransactionState.EndingAgain;
-import io.streamwright.transaction.TransactionState.Idle;
-import io.streamwright.transaction.TransactionState.Open;
-import io.streamwright.transaction.TransactionState.Opening;
-import io.streamwright.transaction.TransactionState.Preparing;
-import io.streamwright.transaction.TransactionState.Reinitializing;
-import io.streamwright.transaction.TransactionState.Restoring;
-import io.streamwright.transaction.TransactionState.Rewinding;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -30,36 +33,51 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The transaction that wraps what one task consumes, stores and writes.
+ * Runs the transactions that cover the input offsets, store writes and output of one task.
  *
- * <p>A state machine: one method for each event, all state in {@link TransactionState}. Answers
- * of the log reach it as {@link TransactionEvent}s through its owner's mailbox.
+ * <p>{@link TransactionState} lists the states and legal moves. Time drives them in {@link #step}, responses of the log
+ * in the methods named {@code ...Completed}, and errors in {@link #recover}.
  *
- * <p>Times are those of a clock that never goes back, in milliseconds.
+ * <p>While a commit is in flight, the next transaction runs in memory: the participant holds its output, and the stores
+ * keep its writes in a second overlay. It begins on the log when the commit has succeeded. Every other outcome leads to
+ * a rewind, which drops it.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Owner: the worker that owns the task. Times are milliseconds of a monotonic clock.
  */
 public final class TaskTransaction {
     private static final Logger LOG = LoggerFactory.getLogger(TaskTransaction.class);
     private static final long AT_ONCE = Long.MIN_VALUE;
+    private static final long NEVER = Long.MAX_VALUE;
 
     private final TransactionResources resources;
     private final TaskStores stores;
     private final TransactionParticipant participant;
     private final RecoveryPolicy recovery;
     private final TransactionWriter writer;
-    private TransactionState state;
+
+    private TransactionState state = REINITIALIZING;
     private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
     private TransactionCounters counters = TransactionCounters.NONE;
+
+    /** When the last begin, commit or abort was sent to the log. */
+    private long calledAtMs;
+
+    /** When the work that is not sealed yet started; {@link #NEVER} if there is none. */
+    private long workSinceMs = NEVER;
+
+    /** The end of the backoff after the last error. */
     private long notBeforeMs = AT_ONCE;
 
+    /** Input offsets of the sealed transaction, until its outcome is known. Null during {@link #commitAside}. */
+    private @Nullable Map<TopicPartition, OffsetAndMetadata> undecided;
+
+    private @Nullable RestoreProcess restore;
+    private int failedOpenings;
+
     /**
-     * Makes a transaction whose transactional id is not open yet: call {@link #step} until {@link #isReady}.
+     * Creates a transaction whose transactional id is not open yet: call {@link #step} until {@link #isReady}.
      *
-     * @param resources what it works with
-     * @param stores the task's stores
-     * @param participant the task
-     * @param events takes the log's answers to the owner's mailbox; called by threads of the log
+     * @param events posts the log's responses to the owner's mailbox; called by threads of the log
      */
     public TaskTransaction(
             TransactionResources resources,
@@ -71,32 +89,44 @@ public final class TaskTransaction {
         this.participant = participant;
         this.writer = new TransactionWriter(resources, events);
         this.recovery = new RecoveryPolicy(resources.task(), resources.writer().transactionalId(), resources.errors());
-        this.state = new Reinitializing(Optional.empty(), 0, AT_ONCE);
     }
 
-    /** Returns whether records may be processed: nothing is being opened, restored, ended or taken back. */
+    /** Returns whether the transaction is idle or open, so that it waits for nothing. */
     public boolean isReady() {
-        return state.isReady();
+        return state == IDLE || state == OPEN;
     }
 
-    /** Returns when the next transaction may begin: later than now after a failure of the log. */
+    /** Returns whether all work is committed. */
+    public boolean isIdle() {
+        return state == IDLE;
+    }
+
+    public boolean isOpen() {
+        return state == OPEN;
+    }
+
+    /** Returns whether a commit is in flight. */
+    public boolean isCommitting() {
+        return state == COMMITTING;
+    }
+
+    /** Returns when the next transaction may begin, which is in the future after an error. */
     public long notBeforeMs() {
         return notBeforeMs;
     }
 
-    /** Returns whether everything done is committed. */
-    public boolean isIdle() {
-        return state instanceof Idle;
+    /** Returns when the work for the next commit started; {@link Long#MAX_VALUE} if there is none. */
+    public long workSinceMs() {
+        return workSinceMs;
     }
 
-    /** Returns whether the log was asked to end the transaction and has not answered, or will be asked again by a time. */
-    public boolean isEndingBy(long latestMs) {
-        return state.isEndingBy(latestMs);
+    /** Returns how long the transaction has been open on the log; 0 if it is not open. */
+    public long openForMs(long nowMs) {
+        return state == OPEN ? nowMs - calledAtMs : 0;
     }
 
-    /** Returns the state's name, for logs and metrics. */
     public String stateName() {
-        return state.label();
+        return state.name();
     }
 
     /** Returns the input offsets of the last commit. */
@@ -108,56 +138,91 @@ public final class TaskTransaction {
         return counters;
     }
 
-    /** Returns for how long the transaction is open, in milliseconds; 0 if it is not. */
-    public long openForMs(long nowMs) {
-        return state instanceof Open open ? nowMs - open.sinceMs() : 0;
+    /**
+     * Returns whether a call that a closing task should wait for is in flight, or is retried by the given time. Opening
+     * the id counts, because it could fence the task's next owner.
+     */
+    public boolean isEndingBy(long latestMs) {
+        return switch (state) {
+            case OPENING, COMMITTING, ABORTING -> true;
+            case COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs <= latestMs;
+            case REINITIALIZING, RESTORING, REWINDING, IDLE, OPEN, CLOSED -> false;
+        };
     }
 
-    /** Returns when {@link #step} has something to do; {@link Long#MAX_VALUE} if it waits for a record. */
+    /** Returns when {@link #step} has work; {@link Long#MAX_VALUE} if only a record or a response brings any. */
     public long nextStepMs() {
-        return state.nextStepMs();
+        return switch (state) {
+            case RESTORING -> AT_ONCE;
+            case REINITIALIZING, COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs;
+            case COMMITTING, ABORTING -> calledAtMs + resources.errors().answerTimeoutMs();
+            case OPENING, REWINDING, IDLE, OPEN, CLOSED -> NEVER;
+        };
     }
 
     /**
-     * Goes on with opening, restoring or ending, if that is what is to be done.
+     * Makes the move that is due, and returns whether there was one.
      *
-     * @return whether anything was done
      * @throws TransactionFailedException if the error handler stops the task
+     * @throws RuntimeException from the participant, when it rewinds or releases its output
      */
     public boolean step(long nowMs) {
         if (nowMs < nextStepMs()) {
             return false;
         }
-        if (state instanceof Reinitializing opening) {
-            reinitialize(opening, nowMs);
-        } else if (state instanceof Restoring restoring) {
-            restore(restoring, nowMs);
-        } else if (state instanceof EndingAgain again) {
-            endAgain(again.ending(), nowMs);
-        } else if (state instanceof Ending ending) {
-            giveUpAnswer(ending, nowMs);
-        } else {
-            return false;
+        switch (state) {
+            case REINITIALIZING -> sendOpen(nowMs);
+            case RESTORING -> restore(nowMs);
+            case BEGINNING -> beginOverlapped(nowMs);
+            case COMMIT_BACKOFF -> sendCommit(nowMs);
+            case ABORT_BACKOFF -> sendAbort(nowMs);
+            case COMMITTING -> responseTimedOut(LogCall.COMMIT, nowMs);
+            case ABORTING -> responseTimedOut(LogCall.ABORT, nowMs);
+            case OPENING, REWINDING, IDLE, OPEN, CLOSED -> throw illegal("has no step");
         }
         return true;
     }
 
+    private void moveTo(TransactionState next) {
+        if (!state.canMoveTo(next)) {
+            throw illegal("cannot move to " + next);
+        }
+        state = next;
+    }
+
+    // ---- begin and commit
+
     /**
-     * A record is about to be processed, or a punctuation to run: opens the transaction if none is open.
+     * Starts a transaction unless one is running. While a commit is in flight, it starts in memory only.
      *
-     * @throws LogCallFailedException if the log refused it: nothing was changed, call {@link #failed}
+     * @throws LogCallFailedException if the log refused; nothing was changed, call {@link #failed}
      */
     public void open(long nowMs) {
-        if (state instanceof Open) {
+        if (state != OPEN && state != COMMITTING) {
+            writer.begin();
+            begun(nowMs);
+        }
+        workSinceMs = Math.min(workSinceMs, nowMs);
+    }
+
+    private void beginOverlapped(long nowMs) {
+        try {
+            writer.begin();
+        } catch (LogCallFailedException e) {
+            failed(e, nowMs);
             return;
         }
-        state.expect(Idle.class, "open", describe());
-        writer.begin();
-        state = new Open(nowMs);
+        begun(nowMs);
+    }
+
+    private void begun(long nowMs) {
+        moveTo(OPEN);
+        calledAtMs = nowMs;
+        participant.releaseOutput();
     }
 
     /**
-     * Adds an output record. Arguments: as {@link TransactionalWriter#append}.
+     * Adds an output record, as {@link TransactionalWriter#append} does.
      *
      * @throws LogCallFailedException if the log refused it
      */
@@ -167,147 +232,83 @@ public final class TaskTransaction {
             byte @Nullable [] key,
             byte @Nullable [] value,
             Header[] headers) {
-        if (!(state instanceof Open) && !(state instanceof Preparing)) {
-            throw new IllegalStateException(describe() + " takes no output in state " + state.label());
+        if (state != OPEN) {
+            throw illegal("takes no output");
         }
         writer.append(partition, timestamp, key, value, headers);
     }
 
     /**
-     * Commits what was done. Without effect unless a transaction is open.
+     * Seals the open transaction and starts its commit. Does nothing if none is open.
      *
-     * @throws LogCallFailedException if the log refused something: call {@link #failed}
-     * @throws RuntimeException what an operator threw that emitted for the commit: call {@link #abort}
+     * @throws LogCallFailedException if the log refused a write: call {@link #failed}
+     * @throws RuntimeException from an operator that emits on commit: call {@link #abort}
      */
     public void commit(long nowMs) {
-        if (!(state instanceof Open open)) {
+        if (state != OPEN) {
             return;
         }
-        state = new Preparing(open.sinceMs());
         participant.emitPending();
         stores.writeChanges(this::append);
         Map<TopicPartition, OffsetAndMetadata> offsets = Map.copyOf(participant.consumedOffsets());
-        if (!offsets.equals(committed)) { // otherwise an idle task leaves no trace on the log
+        if (!offsets.equals(committed)) { // an idle task leaves no trace on the log
             writer.addOffsets(offsets);
         }
         stores.seal();
-        askToCommit(offsets, false, nowMs);
+        participant.sealed(Positions.of(offsets));
+        undecided = offsets;
+        workSinceMs = NEVER;
+        sendCommit(nowMs);
     }
 
     /**
-     * Commits a transaction that consists of some writes alone: no input, no store and no operator takes part.
+     * Commits a transaction of output alone, without inputs, stores or operators.
      *
      * @param writes calls {@link #append}
-     * @throws LogCallFailedException if the log refused something: call {@link #failed}
+     * @throws LogCallFailedException if the log refused a write: call {@link #failed}
      */
     public void commitAside(Runnable writes, long nowMs) {
         open(nowMs);
         writes.run();
-        askToCommit(committed, true, nowMs);
+        workSinceMs = NEVER;
+        sendCommit(nowMs);
     }
 
-    private void askToCommit(Map<TopicPartition, OffsetAndMetadata> offsets, boolean isAside, long nowMs) {
-        state = new Committing(offsets, isAside, nowMs + resources.errors().answerTimeoutMs());
-        writer.commit();
+    private void sendCommit(long nowMs) {
+        moveTo(COMMITTING);
+        calledAtMs = nowMs;
+        writer.commit(this::commitCompleted);
     }
 
-    /**
-     * Takes back what was done since the last commit, because of something that is no failure of the log.
-     *
-     * @param cause why, for the log line
-     */
-    public void abort(Throwable cause, long nowMs) {
-        if (state instanceof Open || state instanceof Preparing) {
-            counters = counters.aborted();
-            askToAbort(cause, nowMs);
-        } else if (state instanceof Idle) {
-            rewind(Map.copyOf(committed), nowMs);
-        }
-    }
-
-    private void askToAbort(Throwable cause, long nowMs) {
-        state = new Aborting(cause, nowMs + resources.errors().answerTimeoutMs());
-        writer.abort();
-    }
-
-    private void endAgain(Ending ending, long nowMs) {
-        if (ending instanceof Committing committing) {
-            askToCommit(committing.offsets(), committing.isAside(), nowMs);
-        } else if (ending instanceof Aborting aborting) {
-            askToAbort(aborting.cause(), nowMs);
-        }
-    }
-
-    /** The log has not answered for long: as if it had answered that it cannot say. */
-    private void giveUpAnswer(Ending ending, long nowMs) {
-        writer.forgetCall();
-        TimeoutException silent = new TimeoutException(
-                "no answer within request.timeout.ms=" + resources.errors().answerTimeoutMs());
-        // A call that may still be under way cannot be made again with the same producer.
-        recover(silent, ending instanceof Committing ? LogCall.COMMIT : LogCall.ABORT, nowMs);
-        if (state instanceof EndingAgain) {
-            giveUpWriter(ending.undecided(), nowMs);
-        }
-    }
-
-    /**
-     * A call of the log failed.
-     *
-     * @throws TransactionFailedException if the error handler stops the task; the transaction is being aborted
-     */
-    public void failed(LogCallFailedException failed, long nowMs) {
-        recover(failed.failure(), failed.call(), nowMs);
-    }
-
-    /**
-     * The open transaction is older than the log allows.
-     *
-     * @throws TransactionFailedException as {@link #failed}
-     */
-    public void tooOld(TimeoutException error, long nowMs) {
-        recover(error, LogCall.TIME_OUT, nowMs);
-    }
-
-    /** Handles an answer of the log. What is thrown: as {@link #failed}. */
-    public void on(TransactionEvent event, long nowMs) {
-        if (!writer.isAwaited(event)) {
-            return; // the call was given up meanwhile
-        }
-        if (event instanceof TransactionEvent.CommitAnswered answer) {
-            commitAnswered(answer.result(), answer.error(), nowMs);
-        } else if (event instanceof TransactionEvent.AbortAnswered answer) {
-            abortAnswered(answer.error(), nowMs);
-        } else if (event instanceof TransactionEvent.OpenAnswered answer) {
-            openAnswered(answer, nowMs);
-        }
-    }
-
-    private void commitAnswered(@Nullable CommitResult result, @Nullable Throwable error, long nowMs) {
-        Committing committing = state.expect(Committing.class, "the answer to a commit", describe());
+    private void commitCompleted(@Nullable CommitResult result, @Nullable Throwable error, long nowMs) {
         if (result == null) {
-            recover(error == null ? new IllegalStateException("no answer") : error, LogCall.COMMIT, nowMs);
+            recover(causeOf(error), LogCall.COMMIT, nowMs);
             return;
         }
-        if (committing.isAside()) {
-            counters = counters.committed();
-            state = new Idle();
-            return;
-        }
-        if (!result.nextOffsets().isEmpty() || !committing.offsets().equals(committed)) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = undecided;
+        undecided = null;
+        if (offsets == null || !result.nextOffsets().isEmpty() || !offsets.equals(committed)) {
             counters = counters.committed();
         }
-        try {
-            takeOver(committing.offsets(), result.nextOffsets());
-        } catch (RuntimeException e) {
-            // it is committed on the log whatever the stores say: they are brought up to it from their changelogs
-            giveUpWriter(Optional.empty(), nowMs + recovery.backoffMs());
-            throw e;
+        if (offsets != null) {
+            try {
+                apply(offsets, result.nextOffsets());
+            } catch (RuntimeException | Error e) {
+                // The log has committed regardless, so the stores must catch up from their changelogs.
+                replaceProducer(nowMs + recovery.backoffMs());
+                throw e;
+            }
         }
-        state = new Idle();
+        if (workSinceMs == NEVER) {
+            moveTo(IDLE);
+        } else {
+            moveTo(BEGINNING);
+            beginOverlapped(nowMs);
+        }
     }
 
-    /** Stores and inputs take over what is committed. */
-    private void takeOver(Map<TopicPartition, OffsetAndMetadata> offsets, Map<TopicPartition, Long> written) {
+    /** Makes the sealed transaction the committed state of the stores and the participant. */
+    private void apply(Map<TopicPartition, OffsetAndMetadata> offsets, Map<TopicPartition, Long> written) {
         Map<TopicPartition, Long> positions = Positions.of(offsets);
         positions.putAll(written);
         stores.commit(Positions.of(offsets), positions);
@@ -316,27 +317,106 @@ public final class TaskTransaction {
         participant.committed();
     }
 
-    private void abortAnswered(@Nullable Throwable error, long nowMs) {
-        state.expect(Aborting.class, "the answer to an abort", describe());
+    // ---- abort and recovery
+
+    /**
+     * Rolls back all work since the last commit. Does nothing if a rewind is on its way already.
+     *
+     * @throws IllegalStateException during a commit, whose outcome must be awaited first
+     */
+    public void abort(Throwable cause, long nowMs) {
+        LOG.debug("{} rolls back in state {}", describe(), state, cause);
+        switch (state) {
+            case OPEN, BEGINNING -> rollBack(nowMs);
+            case IDLE -> rewind(nowMs);
+            case COMMITTING, COMMIT_BACKOFF -> throw illegal("cannot abort");
+            case REINITIALIZING, OPENING, RESTORING, REWINDING, ABORTING, ABORT_BACKOFF, CLOSED -> {}
+        }
+    }
+
+    private void rollBack(long nowMs) {
+        counters = counters.aborted();
+        undecided = null;
+        if (state == BEGINNING) {
+            rewind(nowMs); // the log has not seen this transaction
+        } else {
+            sendAbort(nowMs);
+        }
+    }
+
+    private void sendAbort(long nowMs) {
+        moveTo(ABORTING);
+        calledAtMs = nowMs;
+        writer.abort((nothing, error, completedMs) -> abortCompleted(error, completedMs));
+    }
+
+    private void abortCompleted(@Nullable Throwable error, long nowMs) {
         if (error == null) {
-            rewind(committed, nowMs);
+            rewind(nowMs);
         } else {
             recover(error, LogCall.ABORT, nowMs);
         }
     }
 
-    // ---- what is done about failures
+    /**
+     * Recovers from a failed call of the log.
+     *
+     * @throws TransactionFailedException if the error handler stops the task; the transaction is being aborted
+     */
+    public void failed(LogCallFailedException failed, long nowMs) {
+        recover(failed.failure(), failed.call(), nowMs);
+    }
+
+    /** Recovers from a transaction that has been open for longer than the log allows. Throws as {@link #failed}. */
+    public void tooOld(TimeoutException error, long nowMs) {
+        recover(error, LogCall.TIME_OUT, nowMs);
+    }
+
+    private void responseTimedOut(LogCall call, long nowMs) {
+        writer.forgetCall();
+        recover(
+                new TimeoutException("no answer within request.timeout.ms="
+                        + resources.errors().answerTimeoutMs()),
+                call,
+                nowMs);
+        if (state == COMMIT_BACKOFF || state == ABORT_BACKOFF) {
+            // The call may still be in flight, so the same producer cannot repeat it.
+            replaceProducer(nowMs);
+        }
+    }
 
     private void recover(Throwable error, LogCall call, long nowMs) {
         Recovery decided = decide(error, call, nowMs);
         switch (decided.action()) {
-            case RETRY -> repeat(error, decided);
-            case ABORT_AND_REWIND -> abortAndRewind(error, call, decided, nowMs);
-            case REINITIALIZE -> {
-                LOG.warn("{} opens its transactional id anew and rewinds: {}", describe(), error.toString());
-                giveUpWriter(state.undecided(), decided.notBeforeMs());
+            case RETRY -> {
+                LOG.debug("{} retries in state {}: {}", describe(), state, error.toString());
+                notBeforeMs = decided.notBeforeMs();
+                if (call != LogCall.BEGIN) {
+                    moveTo(call == LogCall.COMMIT ? COMMIT_BACKOFF : ABORT_BACKOFF);
+                }
             }
-            case SHUTDOWN_CLIENT, SHUTDOWN_APPLICATION -> stop(error, decided, nowMs);
+            case ABORT_AND_REWIND -> {
+                notBeforeMs = decided.notBeforeMs();
+                if (state == ABORTING) {
+                    replaceProducer(decided.notBeforeMs());
+                } else if (state != IDLE) {
+                    LOG.warn("{} aborts and rewinds: {}", describe(), error.toString());
+                    searchForPoisonRecord(error, call, decided, nowMs);
+                    rollBack(nowMs);
+                }
+            }
+            case REINITIALIZE -> {
+                LOG.warn("{} reopens its transactional id and rewinds: {}", describe(), error.toString());
+                replaceProducer(decided.notBeforeMs());
+            }
+            case SHUTDOWN_CLIENT, SHUTDOWN_APPLICATION -> {
+                if (state == OPEN || state == BEGINNING) {
+                    rollBack(nowMs);
+                } else if (state != IDLE) {
+                    replaceProducer(decided.notBeforeMs());
+                }
+                throw decided.failureOfTask();
+            }
         }
     }
 
@@ -346,152 +426,130 @@ public final class TaskTransaction {
         return decided;
     }
 
-    /** Makes a call again that changed nothing, or may be made twice. */
-    private void repeat(Throwable error, Recovery decided) {
-        LOG.debug("{} tries again in state {}: {}", describe(), state.label(), error.toString());
-        if (state instanceof Ending ending) {
-            state = new EndingAgain(ending, decided.notBeforeMs());
-        } else {
-            notBeforeMs = decided.notBeforeMs();
-        }
-    }
-
-    private void abortAndRewind(Throwable error, LogCall call, Recovery decided, long nowMs) {
-        notBeforeMs = decided.notBeforeMs();
-        if (state instanceof Idle) {
-            return; // nothing was begun
-        }
-        if (state instanceof Aborting) {
-            giveUpWriter(Optional.empty(), decided.notBeforeMs());
-            return;
-        }
-        LOG.warn("{} aborts and rewinds: {}", describe(), error.toString());
+    private void searchForPoisonRecord(Throwable error, LogCall call, Recovery decided, long nowMs) {
         if (decided.mayBeARecord(call, error) && participant.narrow(error)) {
             recovery.narrowed();
             notBeforeMs = decided.isWaitAsked() ? decided.notBeforeMs() : nowMs;
         }
-        counters = counters.aborted();
-        askToAbort(error, nowMs);
     }
 
-    private void stop(Throwable error, Recovery decided, long nowMs) {
-        if (state instanceof Open || state instanceof Preparing) {
-            counters = counters.aborted();
-            askToAbort(error, nowMs);
-        } else if (!(state instanceof Idle)) {
-            giveUpWriter(state.undecided(), decided.notBeforeMs());
-        }
-        throw decided.failureOfTask();
-    }
-
-    private void giveUpWriter(Optional<Map<TopicPartition, OffsetAndMetadata>> undecided, long openNotBeforeMs) {
+    private void replaceProducer(long atMs) {
         writer.giveUp();
-        state = new Reinitializing(undecided, 0, openNotBeforeMs);
+        moveTo(REINITIALIZING);
+        notBeforeMs = atMs;
     }
 
-    /** Has the transactional id opened, which forces an undecided transaction to its end, and asks the log what is committed. */
-    private void reinitialize(Reinitializing opening, long nowMs) {
-        state = new Opening(opening.undecided(), opening.attempt());
-        writer.open(participant.inputs()).ifPresent(answer -> on(answer, nowMs));
+    // ---- open, restore and rewind
+
+    private void sendOpen(long nowMs) {
+        moveTo(OPENING);
+        writer.open(participant.inputs(), this::openCompleted).ifPresent(response -> response.deliver(nowMs));
     }
 
-    private void openAnswered(TransactionEvent.OpenAnswered answer, long nowMs) {
-        Opening opening = state.expect(Opening.class, "the answer to an opening", describe());
-        state = new Reinitializing(opening.undecided(), opening.attempt(), AT_ONCE); // unless it gets further
+    private void openCompleted(
+            @Nullable Map<TopicPartition, OffsetAndMetadata> offsets, @Nullable Throwable error, long nowMs) {
         counters = writer.takeOpened() ? counters.reinitialized() : counters;
-        Map<TopicPartition, OffsetAndMetadata> offsets = answer.offsets();
         if (offsets == null) {
-            openAgain(answer.failure(), LogCall.OPEN, opening.undecided(), opening.attempt() + 1, nowMs);
+            openFailed(causeOf(error), LogCall.OPEN, nowMs);
             return;
         }
         try {
-            settle(opening.undecided(), offsets);
+            resolveUndecided(offsets);
             stores.view().catchUpTo(Positions.of(offsets));
-            state = new Restoring(RestoreProcess.start(resources.log(), stores, resources.restoreProgress()), offsets);
-        } catch (RuntimeException e) {
-            // whatever fails here, the stores catch up from their changelogs
-            openAgain(e, LogCall.OPEN, Optional.empty(), opening.attempt() + 1, nowMs);
+            restore = RestoreProcess.start(resources.log(), stores, resources.restoreProgress());
+            failedOpenings = 0;
+            moveTo(RESTORING);
+        } catch (RuntimeException | Error e) {
+            openFailed(e, LogCall.OPEN, nowMs);
         }
     }
 
-    private void openAgain(
-            RuntimeException error,
-            LogCall call,
-            Optional<Map<TopicPartition, OffsetAndMetadata>> undecided,
-            int attempt,
-            long nowMs) {
-        Recovery decided = decide(error, call, nowMs);
-        if (decided.action() == Action.REINITIALIZE) {
-            writer.giveUp(); // the producer may be what is wrong
-        }
-        state = new Reinitializing(undecided, attempt, decided.notBeforeMs());
-        if (decided.isShutdown()) {
-            throw decided.failureOfTask();
-        }
-        // Once is no trouble: the group may have to confirm first that this instance is in it.
-        LOG.atLevel(attempt == 1 ? Level.INFO : Level.WARN)
-                .log("{} cannot be opened yet, attempt={}: {}", describe(), attempt, error.toString());
-    }
-
-    /** Applies or drops what a commit without an answer had done: the committed offsets tell which. */
-    private void settle(
-            Optional<Map<TopicPartition, OffsetAndMetadata>> undecided,
-            Map<TopicPartition, OffsetAndMetadata> offsets) {
-        if (undecided.isPresent() && undecided.get().equals(offsets) && !offsets.equals(committed)) {
-            takeOver(offsets, resources.log().topics().stableOffsets(stores.writtenChangelogs()));
-            LOG.info("{} commit without an answer had taken effect", describe());
+    /** Applies or drops a commit of unknown outcome: the committed offsets tell which. */
+    private void resolveUndecided(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        boolean tookEffect = offsets.equals(undecided) && !offsets.equals(committed);
+        undecided = null; // if applying fails, the stores catch up from their changelogs
+        if (tookEffect) {
+            apply(offsets, resources.log().topics().stableOffsets(stores.writtenChangelogs()));
+            LOG.info("{} commit without a response had taken effect", describe());
         }
         stores.rollback();
         committed = offsets;
     }
 
-    private void restore(Restoring restoring, long nowMs) {
-        boolean complete = false;
+    private void openFailed(Throwable error, LogCall call, long nowMs) {
+        moveTo(REINITIALIZING);
+        Throwables.throwIfInstanceOf(error, Error.class);
+        Recovery decided = decide(error, call, nowMs);
+        notBeforeMs = decided.notBeforeMs();
+        if (decided.action() == Action.REINITIALIZE) {
+            writer.giveUp();
+        }
+        if (decided.isShutdown()) {
+            throw decided.failureOfTask();
+        }
+        // One failure is normal: the group may first have to confirm this member.
+        failedOpenings++;
+        LOG.atLevel(failedOpenings == 1 ? Level.INFO : Level.WARN)
+                .log("{} cannot be opened yet, attempt={}: {}", describe(), failedOpenings, error.toString());
+    }
+
+    private void restore(long nowMs) {
         try {
-            complete = restoring.process().step(Duration.ZERO);
+            if (!requireNonNull(restore).step(Duration.ZERO)) {
+                return;
+            }
         } catch (RuntimeException e) {
             if (participant.hasFailed(e)) {
                 throw e;
             }
-            restoring.process().close();
-            openAgain(e, LogCall.RESTORE, Optional.empty(), 1, nowMs);
+            closeRestore();
+            openFailed(e, LogCall.RESTORE, nowMs);
+            return;
         }
-        if (complete) {
-            restoring.process().close();
-            rewind(restoring.offsets(), nowMs);
+        closeRestore();
+        rewind(nowMs);
+    }
+
+    private void closeRestore() {
+        if (restore != null) {
+            restore.close();
+            restore = null;
         }
     }
 
-    /**
-     * Goes back to committed offsets. Processors that write to their stores while they close do so in vain: that belongs to what is
-     * taken back.
-     */
-    private void rewind(Map<TopicPartition, OffsetAndMetadata> offsets, long nowMs) {
-        state = new Rewinding();
+    private void rewind(long nowMs) {
+        moveTo(REWINDING);
+        workSinceMs = NEVER;
         try {
             stores.rollback();
             participant.closeProcessors();
-            stores.rollback();
-            participant.rewind(offsets);
-            state = new Idle();
+            stores.rollback(); // processors may have written while closing
+            participant.rewind(committed);
+            moveTo(IDLE);
         } catch (LogCallFailedException e) {
-            openAgain(e.failure(), LogCall.OPEN, Optional.empty(), 1, nowMs);
+            openFailed(e.failure(), LogCall.OPEN, nowMs);
         } finally {
-            if (state instanceof Rewinding) {
-                // half rewound: whoever goes on begins from the start
-                state = new Reinitializing(Optional.empty(), 0, AT_ONCE);
+            if (state == REWINDING) {
+                moveTo(REINITIALIZING); // half rewound: a resumed task starts over
             }
         }
     }
 
-    /** Gives the transactional id up; an open transaction is dropped here, and on the log by the id's next owner. */
+    /** Releases the transactional id. Uncommitted work is dropped here, and on the log by the id's next owner. */
     public void close() {
-        if (state instanceof Restoring restoring) {
-            restoring.process().close();
-        }
-        giveUpWriter(Optional.empty(), AT_ONCE);
+        moveTo(CLOSED);
+        closeRestore();
+        writer.giveUp();
         stores.rollback();
-        state = new Closed();
+    }
+
+    private static Throwable causeOf(@Nullable Throwable error) {
+        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        return cause == null ? new IllegalStateException("the log returned neither a result nor an error") : cause;
+    }
+
+    private IllegalStateException illegal(String problem) {
+        return new IllegalStateException(describe() + " " + problem + " in state " + state);
     }
 
     private String describe() {

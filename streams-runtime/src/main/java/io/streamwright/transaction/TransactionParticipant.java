@@ -34,8 +34,19 @@ public interface TransactionParticipant {
         return false;
     }
 
-    /** What was done is committed: it is what a rewind returns to from now on. */
+    /**
+     * The transaction is complete and about to commit. Further work belongs to the next transaction, whose output must
+     * be held until {@link #releaseOutput}.
+     *
+     * @param offsets the input offsets at which the next transaction starts
+     */
+    void sealed(Map<TopicPartition, Long> offsets);
+
+    /** The sealed transaction is committed: a rewind now returns to its end. */
     void committed();
+
+    /** A transaction has begun on the log: appends any output that was held for it. */
+    void releaseOutput();
 
     /** Closes the processors; they are made anew by {@link #rewind}. Without effect on those that are closed. */
     void closeProcessors();

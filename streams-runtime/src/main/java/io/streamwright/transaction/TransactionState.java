@@ -1,194 +1,49 @@
 package io.streamwright.transaction;
 
-import io.streamwright.store.RestoreProcess;
-import java.util.Map;
-import java.util.Optional;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
+/** The states of a {@link TaskTransaction}, with all legal moves in {@link #canMoveTo}. */
+enum TransactionState {
+    /** The transactional id must be opened: at start, and after the producer failed. Ends after a backoff. */
+    REINITIALIZING,
+    /** The log is opening the id, which decides its last transaction. Ends with the committed offsets. */
+    OPENING,
+    /** The stores read their changelogs. Ends when they have caught up. */
+    RESTORING,
+    /** Stores, inputs and processors return to the last commit. Ends within the same call. */
+    REWINDING,
+    /** All work is committed. Ends with the next record or punctuation. */
+    IDLE,
+    /** Output goes to the log and store writes to an overlay. Ends with a commit or an abort. */
+    OPEN,
+    /** A commit is in flight, and the next transaction may run in memory. Ends with the response or its timeout. */
+    COMMITTING,
+    /** A commit failed with a retriable error. The next transaction is kept, but paused until the retry. */
+    COMMIT_BACKOFF,
+    /** A commit succeeded, and the transaction that overlapped it has yet to begin on the log. */
+    BEGINNING,
+    /** An abort is in flight. Ends with the response or its timeout. */
+    ABORTING,
+    /** An abort failed with a retriable error. Ends with the retry. */
+    ABORT_BACKOFF,
+    /** The transactional id was released. Final. */
+    CLOSED;
 
-/**
- * Where a task's transaction stands. Immutable.
- *
- * <pre>
- * Reinitializing → Opening → Restoring → Rewinding → Idle → Open → Preparing → Committing → Idle
- *                                                                           ↑ ↓ (the same of Aborting)
- *                                                                        EndingAgain
- *        ↑              │                     ↑              └───────┴────────────┴──→ Aborting → Rewinding
- *        └──────────────┴─────────────────────┴── whatever makes the producer useless
- * any → Closed
- * </pre>
- */
-sealed interface TransactionState {
-
-    /** The name used in logs. */
-    default String label() {
-        return getClass().getSimpleName();
-    }
-
-    /**
-     * Returns this state, which must be the wanted one.
-     *
-     * @throws IllegalStateException if it is another
-     */
-    default <S extends TransactionState> S expect(Class<S> wanted, String event, String whose) {
-        if (!wanted.isInstance(this)) {
-            throw new IllegalStateException(
-                    whose + " got " + event + " in state " + label() + " instead of " + wanted.getSimpleName());
+    boolean canMoveTo(TransactionState next) {
+        // The producer can fail, and the task can close, at any time.
+        if (next == REINITIALIZING || next == CLOSED) {
+            return this != CLOSED;
         }
-        return wanted.cast(this);
+        return switch (this) {
+            case REINITIALIZING -> next == OPENING;
+            case OPENING -> next == RESTORING;
+            case RESTORING -> next == REWINDING;
+            case REWINDING -> next == IDLE;
+            case IDLE, BEGINNING -> next == OPEN || next == REWINDING;
+            case OPEN -> next == COMMITTING || next == ABORTING;
+            case COMMITTING -> next == IDLE || next == BEGINNING || next == COMMIT_BACKOFF || next == ABORTING;
+            case COMMIT_BACKOFF -> next == COMMITTING;
+            case ABORTING -> next == REWINDING || next == ABORT_BACKOFF;
+            case ABORT_BACKOFF -> next == ABORTING;
+            case CLOSED -> false;
+        };
     }
-
-    /** Returns whether records may be processed. */
-    default boolean isReady() {
-        return false;
-    }
-
-    /** Returns whether the log was asked to end the transaction or to open the id and has not answered, or will be asked again by a time. */
-    default boolean isEndingBy(long latestMs) {
-        return false;
-    }
-
-    /** Returns when something has to be done without a message; {@link Long#MAX_VALUE} if never. */
-    default long nextStepMs() {
-        return Long.MAX_VALUE;
-    }
-
-    /** Returns what a commit of unknown outcome had consumed; empty if no outcome is unknown. */
-    default Optional<Map<TopicPartition, OffsetAndMetadata>> undecided() {
-        return Optional.empty();
-    }
-
-    /** Nothing was done since the last commit. Left by the first record, store write or output. */
-    record Idle() implements TransactionState {
-        @Override
-        public boolean isReady() {
-            return true;
-        }
-    }
-
-    /**
-     * Records were consumed or written. Left by a commit or an abort.
-     *
-     * @param sinceMs when it was opened
-     */
-    record Open(long sinceMs) implements TransactionState {
-        @Override
-        public boolean isReady() {
-            return true;
-        }
-    }
-
-    /**
-     * What operators held back is emitted, store changes and offsets are added. Left within the same call.
-     *
-     * @param sinceMs when the transaction was opened
-     */
-    record Preparing(long sinceMs) implements TransactionState {}
-
-    /**
-     * The log was asked to commit. Left by its answer.
-     *
-     * @param offsets what the transaction consumed
-     * @param isAside whether it consists of writes alone, in which neither stores nor inputs take part
-     * @param answerDueMs when the answer is given up
-     */
-    record Committing(Map<TopicPartition, OffsetAndMetadata> offsets, boolean isAside, long answerDueMs)
-            implements Ending {
-        @Override
-        public Optional<Map<TopicPartition, OffsetAndMetadata>> undecided() {
-            return Optional.of(offsets);
-        }
-    }
-
-    /**
-     * The log was asked to abort. Left by its answer.
-     *
-     * @param cause why
-     * @param answerDueMs when the answer is given up
-     */
-    record Aborting(Throwable cause, long answerDueMs) implements Ending {}
-
-    /** The log was asked to end the transaction. */
-    sealed interface Ending extends TransactionState permits Committing, Aborting {
-        /** Returns when the answer is given up. */
-        long answerDueMs();
-
-        @Override
-        default boolean isEndingBy(long latestMs) {
-            return true;
-        }
-
-        @Override
-        default long nextStepMs() {
-            return answerDueMs();
-        }
-    }
-
-    /**
-     * The log will be asked again to end the transaction, as it was. Left when it is time.
-     *
-     * @param ending what it was asked before
-     * @param notBeforeMs when to ask
-     */
-    record EndingAgain(Ending ending, long notBeforeMs) implements TransactionState {
-        @Override
-        public boolean isEndingBy(long latestMs) {
-            return notBeforeMs <= latestMs;
-        }
-
-        @Override
-        public long nextStepMs() {
-            return notBeforeMs;
-        }
-    }
-
-    /**
-     * The transactional id has to be opened, at start and whenever the producer became useless. Left when that succeeds.
-     *
-     * @param undecided what a commit without an answer had consumed; empty if no outcome is unknown
-     * @param attempt how often it was tried
-     * @param notBeforeMs when to try next
-     */
-    record Reinitializing(Optional<Map<TopicPartition, OffsetAndMetadata>> undecided, int attempt, long notBeforeMs)
-            implements TransactionState {
-        @Override
-        public long nextStepMs() {
-            return notBeforeMs;
-        }
-    }
-
-    /**
-     * The log was asked to open the transactional id, and what is committed. Left by its answer.
-     *
-     * @param undecided as of {@link Reinitializing}
-     * @param attempt as of {@link Reinitializing}
-     */
-    record Opening(Optional<Map<TopicPartition, OffsetAndMetadata>> undecided, int attempt)
-            implements TransactionState {
-        /** Who is opening the id would fence the one that opens it next: the task is not passed on meanwhile. */
-        @Override
-        public boolean isEndingBy(long latestMs) {
-            return true;
-        }
-    }
-
-    /**
-     * The stores catch up with their changelogs. Left when they have.
-     *
-     * @param process the catching up
-     * @param offsets the committed offsets to go on from
-     */
-    record Restoring(RestoreProcess process, Map<TopicPartition, OffsetAndMetadata> offsets)
-            implements TransactionState {
-        @Override
-        public long nextStepMs() {
-            return Long.MIN_VALUE; // always
-        }
-    }
-
-    /** Inputs and processors go back to the last commit. Left within the same call. */
-    record Rewinding() implements TransactionState {}
-
-    /** The task gave up its transactional id. Never left. */
-    record Closed() implements TransactionState {}
 }

@@ -39,9 +39,13 @@ final class TransactionWriter {
         this.events = events;
     }
 
-    /** Returns whether an answer is that to the last call; that to an earlier one, which was given up, is of no interest any more. */
-    boolean isAwaited(TransactionEvent answer) {
-        return answer.call() == lastCall;
+    private <T> TransactionEvent response(
+            long call, Callback<T> callback, @Nullable T result, @Nullable Throwable error) {
+        return nowMs -> {
+            if (call == lastCall) {
+                callback.completed(result, error, nowMs);
+            }
+        };
     }
 
     /** Gives up the answer to the last call. */
@@ -56,7 +60,8 @@ final class TransactionWriter {
      * @param inputs partitions to look up
      * @return the answer, if the log gives it at once; else it will be an event
      */
-    Optional<TransactionEvent> open(Set<TopicPartition> inputs) {
+    Optional<TransactionEvent> open(
+            Set<TopicPartition> inputs, Callback<Map<TopicPartition, OffsetAndMetadata>> callback) {
         long call = ++lastCall;
         Executor calls = resources.log().blockingCalls();
         CompletableFuture<TransactionalWriter> opened = writer;
@@ -66,7 +71,7 @@ final class TransactionWriter {
             noted = false;
         }
         CompletableFuture<TransactionEvent> answer = opened.thenApplyAsync(any -> committedOffsets(inputs), calls)
-                .handle((offsets, error) -> new TransactionEvent.OpenAnswered(call, offsets, error));
+                .handle((offsets, error) -> response(call, callback, offsets, error));
         if (answer.isDone()) {
             return Optional.of(answer.join());
         }
@@ -127,7 +132,7 @@ final class TransactionWriter {
     }
 
     /** A call that fails at once is answered like one that fails later. */
-    void commit() {
+    void commit(Callback<CommitResult> callback) {
         long call = ++lastCall;
         CompletableFuture<CommitResult> answer;
         try {
@@ -135,12 +140,11 @@ final class TransactionWriter {
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
-        var unused = answer.whenComplete(
-                (result, error) -> events.accept(new TransactionEvent.CommitAnswered(call, result, error)));
+        var unused = answer.whenComplete((result, error) -> events.accept(response(call, callback, result, error)));
     }
 
     /** A call that fails at once is answered like one that fails later. */
-    void abort() {
+    void abort(Callback<Void> callback) {
         long call = ++lastCall;
         CompletableFuture<@Nullable Void> answer;
         try {
@@ -148,8 +152,7 @@ final class TransactionWriter {
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
-        var unused =
-                answer.whenComplete((nothing, error) -> events.accept(new TransactionEvent.AbortAnswered(call, error)));
+        var unused = answer.whenComplete((nothing, error) -> events.accept(response(call, callback, null, error)));
     }
 
     /** Gives the producer up without waiting; one that is still being opened is closed when it is open. */
@@ -168,5 +171,10 @@ final class TransactionWriter {
             throw new IllegalStateException("transaction " + resources.writer().transactionalId() + " is not open");
         }
         return current;
+    }
+
+    /** Receives the result or the error of a call, on the worker's thread. */
+    interface Callback<T> {
+        void completed(@Nullable T result, @Nullable Throwable error, long nowMs);
     }
 }

@@ -14,6 +14,7 @@ import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -69,6 +70,50 @@ class ErrorTableWalkTest {
     @MethodSource("io.streamwright.runtime.ErrorTableCases#whileAborting")
     void whileAborting(ErrorTableCase one) throws Exception {
         strikeWithinAnApplication(one);
+    }
+
+    /** The error hits a commit with a second transaction behind it, or that transaction when it reaches the log. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource({
+        "io.streamwright.runtime.ErrorTableCases#whileWriting",
+        "io.streamwright.runtime.ErrorTableCases#whileAborting"
+    })
+    void whileACommitIsOverlapped(ErrorTableCase one) {
+        try (var app =
+                new ManualCommitApp(words.addTo(new Topology()), harness.settings(FAST), log.wrap(harness.log()))) {
+            // given
+            words.write();
+            app.processAndStartCommit();
+            words.write();
+            app.run();
+            assertThat(app.processed()).isEqualTo(words.count());
+            assertThat(struck.committed()).isZero();
+            // when
+            if (one.call() == LogCall.ABORT) {
+                log.at(LogCall.COMMIT).fail(() -> new TransactionAbortableException("so that it aborts"));
+            }
+            Fault fault = one.arm(log, "app-" + STRUCK, words);
+            app.finish();
+            // then
+            assertThat(fault.fired()).isEqualTo(1);
+            Map<ErrorCategory, Long> errors = app.task().status().transactions().errors();
+            assertThat(errors).containsKey(one.category());
+            if (one.category() == ErrorCategory.INVALID_CONFIGURATION) {
+                assertThat(app.stepped().takeFailure().orElseThrow())
+                        .hasMessageContaining(one.category().name());
+                words.assertNothingTwice();
+                app.stepped().resume();
+            } else {
+                int errorCount =
+                        errors.values().stream().mapToInt(Long::intValue).sum();
+                assertThat(new Seen(struck.aborts(), struck.openings() - 1, errorCount))
+                        .isEqualTo(Seen.of(one));
+            }
+            words.writeDump();
+            app.finish();
+            assertThat(app.stepped().takeFailure()).isEmpty();
+        }
+        words.assertExactlyOnce();
     }
 
     private void strikeWithinAnApplication(ErrorTableCase one) throws Exception {

@@ -58,6 +58,7 @@ class PunctuationsTest {
         // given a schedule that is due next at 60, committed, and then run at 60
         punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, 10, ran::add);
         wallClock(57);
+        punctuations.seal();
         punctuations.commit();
         wallClock(60);
         ran.clear();
@@ -86,7 +87,7 @@ class PunctuationsTest {
     }
 
     private void wallClock(long now) {
-        if (punctuations.isWallClockDue(now)) {
+        if (now >= punctuations.nextWallClockMs()) {
             punctuations.punctuate(
                     PunctuationType.WALL_CLOCK_TIME, now, (at, punctuator, when) -> punctuator.punctuate(when));
         }

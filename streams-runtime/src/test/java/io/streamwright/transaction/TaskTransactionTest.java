@@ -113,7 +113,7 @@ class TaskTransactionTest extends TransactionFixture {
 
         assertThatThrownBy(this::append)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("transaction app-0_0 takes no output in state Idle");
+                .hasMessageContaining("transaction app-0_0 takes no output in state IDLE");
     }
 
     @Test

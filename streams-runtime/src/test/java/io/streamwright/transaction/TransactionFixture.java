@@ -101,7 +101,7 @@ abstract class TransactionFixture {
     void deliver(long nowMs) {
         List<TransactionEvent> arrived = List.copyOf(events);
         events.clear();
-        arrived.forEach(event -> transaction.on(event, nowMs));
+        arrived.forEach(event -> event.deliver(nowMs));
     }
 
     /** No store asks for it. */
@@ -152,6 +152,12 @@ abstract class TransactionFixture {
             narrowed++;
             return narrows;
         }
+
+        @Override
+        public void sealed(Map<TopicPartition, Long> offsets) {}
+
+        @Override
+        public void releaseOutput() {}
 
         @Override
         public void committed() {

@@ -20,7 +20,12 @@ public final class PoisonSearch {
     private static final Logger LOG = LoggerFactory.getLogger(PoisonSearch.class);
 
     private final TaskId task;
+    /** Records taken since the last commit. */
     private long taken;
+
+    /** How many of them belong to the committing transaction. */
+    private long sealed;
+
     private int abortsInARow;
     /** How many records from the last commit on may hide the one; 0 if none is searched. */
     private long suspects;
@@ -78,15 +83,25 @@ public final class PoisonSearch {
         return true;
     }
 
-    /** The transaction is committed. */
+    /** Returns whether another abort would narrow the search, which needs one transaction at a time. */
+    public boolean isActive() {
+        return abortsInARow > 0 || suspects > 0;
+    }
+
+    /** The records taken so far are about to commit. */
+    public void sealed() {
+        sealed = taken;
+    }
+
+    /** The sealed transaction is committed. */
     public void committed() {
         abortsInARow = 0;
         condemnedBy = null;
         if (suspects > 0) {
-            suspects = Math.max(0, suspects - taken);
+            suspects = Math.max(0, suspects - sealed);
             limit = suspects == 0 ? UNLIMITED : Math.max(1, suspects / 2);
         }
-        taken = 0;
+        taken -= sealed;
     }
 
     /** The transaction is taken back; what it took will be taken again. */

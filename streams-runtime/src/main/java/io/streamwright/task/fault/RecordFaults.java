@@ -9,6 +9,8 @@ import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.input.RecordBytes;
+import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.output.Output;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +57,7 @@ public final class RecordFaults {
 
     private final RecordHandlers handlers;
     private final Output output;
+    private final HeldOutput held;
     private FaultCounts counts = FaultCounts.NONE;
     private int failuresInARow;
     private @Nullable RecordFault fatal;
@@ -63,8 +67,10 @@ public final class RecordFaults {
      *
      * @param handlers what the program wants
      * @param output takes the dead letters of what is dropped
+     * @param held keeps them while the previous transaction commits
      */
-    public RecordFaults(RecordHandlers handlers, Output output) {
+    public RecordFaults(RecordHandlers handlers, Output output, HeldOutput held) {
+        this.held = held;
         this.handlers = handlers;
         this.output = output;
     }
@@ -291,6 +297,20 @@ public final class RecordFaults {
 
     /** A dead letter is never lost: if it cannot be written, the record may not be dropped. */
     private void write(FaultKind kind, FaultContext at, Exception error, ProducerRecord<byte[], byte[]> letter) {
+        if (held.isHolding()) {
+            Header[] headers = HeldOutput.copy(letter.headers().toArray());
+            ProducerRecord<byte[], byte[]> copy = new ProducerRecord<>(
+                    letter.topic(),
+                    letter.partition(),
+                    letter.timestamp(),
+                    HeldOutput.copy(letter.key()),
+                    HeldOutput.copy(letter.value()),
+                    List.of(headers));
+            held.add(
+                    () -> write(kind, at, error, copy),
+                    RecordBytes.of(copy.key(), copy.value(), headers) + RecordBytes.of(at.raw()));
+            return;
+        }
         KafkaException refusal = send(letter, at.timestamp());
         if (refusal != null) {
             RecordFault fault = fail(
@@ -372,9 +392,14 @@ public final class RecordFaults {
         }
     }
 
-    /** The task's transaction is committed. */
+    /** Returns whether a record has failed the task since the last commit. */
+    public boolean hasFailedSinceCommit() {
+        return failuresInARow > 0;
+    }
+
+    /** A transaction is committed. A failure in the transaction that overlapped its commit is the first after it. */
     public void committed() {
-        failuresInARow = 0;
+        failuresInARow = fatal == null ? 0 : 1;
     }
 
     /** The task's transaction is taken back, with what failed it. */

@@ -3,6 +3,7 @@ package io.streamwright.task.input;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,10 @@ public final class InputQueue {
     private final TopicPartition partition;
     private final InputSource source;
     // Fetched lists as they came, so that nothing is copied per record.
-    private final ArrayDeque<List<LogRecord>> fetched = new ArrayDeque<>();
+    private final ArrayDeque<Batch> fetched = new ArrayDeque<>();
+    private List<LogRecord> firstBatch = List.of();
     private int nextInFirst;
+    private long bytes;
     private int size;
     private @Nullable InputRecord head;
     private long partitionTime;
@@ -49,6 +52,8 @@ public final class InputQueue {
     /** Forgets what was fetched and goes on at an offset. */
     public void reset(long offset, long partitionTime) {
         fetched.clear();
+        firstBatch = List.of();
+        bytes = 0;
         nextInFirst = 0;
         size = 0;
         head = null;
@@ -56,12 +61,32 @@ public final class InputQueue {
         this.partitionTime = partitionTime;
     }
 
-    public void add(FetchedRecords records) {
-        if (!records.records().isEmpty()) {
-            fetched.add(records.records());
-            size += records.records().size();
+    /** Returns the estimated heap size of the batches that are not fully processed. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /**
+     * Queues fetched records, up to and including the one that reaches a size.
+     *
+     * @return the offset to fetch next, which is before the end of the records if some were left out
+     */
+    public long add(FetchedRecords records, long maxBytes) {
+        List<LogRecord> all = records.records();
+        int count = 0;
+        long added = 0;
+        while (count < all.size() && (count == 0 || added < maxBytes)) {
+            added += RecordBytes.of(all.get(count++));
         }
-        fetchedOffset = records.nextOffset();
+        boolean whole = count == all.size();
+        if (count > 0) {
+            fetched.add(new Batch(whole ? all : new ArrayList<>(all.subList(0, count)), added));
+            firstBatch = fetched.element().records();
+            size += count;
+            bytes += added;
+        }
+        fetchedOffset = whole ? records.nextOffset() : all.get(count).offset();
+        return fetchedOffset;
     }
 
     /** Returns the next record without taking it; null if none waits. Skips what its timestamp extractor refuses. */
@@ -94,14 +119,17 @@ public final class InputQueue {
     }
 
     private LogRecord first() {
-        return fetched.element().get(nextInFirst);
+        return firstBatch.get(nextInFirst);
     }
 
     private void drop() {
         size--;
-        if (++nextInFirst == fetched.element().size()) {
-            fetched.remove();
+        if (++nextInFirst == firstBatch.size()) {
+            bytes -= fetched.remove().bytes();
+            firstBatch = fetched.isEmpty() ? List.of() : fetched.element().records();
             nextInFirst = 0;
         }
     }
+
+    private record Batch(List<LogRecord> records, long bytes) {}
 }

@@ -1,7 +1,7 @@
 package io.streamwright.task.input;
 
-import io.streamwright.log.FetchedRecords;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +44,31 @@ public final class InputQueues {
         return byPartition.values();
     }
 
-    public void add(FetchedRecords records) {
-        queue(records.partition()).add(records);
+    /** Returns how many partitions have a queued record. */
+    public int nonEmptyCount() {
+        int count = 0;
+        for (InputQueue queue : queues) {
+            count += queue.size() > 0 ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** Returns the estimated heap size of the queued records. */
+    public long bytes() {
+        long bytes = 0;
+        for (InputQueue queue : queues) {
+            bytes += queue.bytes();
+        }
+        return bytes;
+    }
+
+    /** Returns, by partition, the offset before which all records are processed. */
+    public Map<TopicPartition, Long> consumedOffsets() {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        for (InputQueue queue : queues) {
+            offsets.put(queue.partition(), queue.consumedOffset());
+        }
+        return offsets;
     }
 
     public InputQueue queue(TopicPartition partition) {
@@ -93,26 +116,18 @@ public final class InputQueues {
      * @param lag how many records of a partition lie on the log behind what was fetched; empty if not known yet
      */
     public boolean mayProcess(long nowMs, Function<TopicPartition, OptionalLong> lag) {
-        boolean anyEmpty = false;
-        boolean anyFull = false;
-        boolean dataComing = false;
-        for (InputQueue queue : queues) {
-            if (queue.size() > 0) {
-                anyFull = true;
-            } else {
-                anyEmpty = true;
-                dataComing |= lag.apply(queue.partition()).orElse(1) > 0;
-            }
-        }
-        if (!anyFull) {
+        int nonEmpty = nonEmptyCount();
+        if (nonEmpty == 0) {
             return false;
         }
-        if (!anyEmpty || maxIdleMs == NEVER_WAIT) {
+        if (nonEmpty == queues.length || maxIdleMs == NEVER_WAIT) {
             waitingSinceMs = NOT_WAITING;
             return true;
         }
-        if (dataComing) {
-            return false;
+        for (InputQueue queue : queues) {
+            if (queue.size() == 0 && lag.apply(queue.partition()).orElse(1) > 0) {
+                return false;
+            }
         }
         if (waitingSinceMs == NOT_WAITING) {
             waitingSinceMs = nowMs;

@@ -17,6 +17,7 @@ import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionO
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.output.Output;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
@@ -329,7 +330,9 @@ class RecordFaultsTest {
             return handler.apply(error);
         };
         return new RecordFaults(
-                new RecordHandlers(unused(), counting, new FixedAnswer(null), ErrorClassifier.standard()), output);
+                new RecordHandlers(unused(), counting, new FixedAnswer(null), ErrorClassifier.standard()),
+                output,
+                new HeldOutput());
     }
 
     private RecordFaults faults(DeserializationExceptionHandler handler) {
@@ -341,7 +344,8 @@ class RecordFaultsTest {
                         },
                         new FixedAnswer(null),
                         ErrorClassifier.standard()),
-                output);
+                output,
+                new HeldOutput());
     }
 
     private RecordFaults production(ProductionExceptionHandler.Response answer) {
@@ -353,7 +357,8 @@ class RecordFaultsTest {
                         },
                         new FixedAnswer(answer),
                         ErrorClassifier.standard()),
-                output);
+                output,
+                new HeldOutput());
     }
 
     private static DeserializationExceptionHandler unused() {

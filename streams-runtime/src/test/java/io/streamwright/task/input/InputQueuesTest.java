@@ -106,7 +106,7 @@ class InputQueuesTest {
         left.take();
         assertThat(left.consumedOffset()).isEqualTo(2);
 
-        queues.add(new FetchedRecords(LEFT, List.of(), 3));
+        queues.queue(LEFT).add(new FetchedRecords(LEFT, List.of(), 3), Long.MAX_VALUE);
         assertThat(left.consumedOffset()).isEqualTo(3);
     }
 
@@ -114,7 +114,7 @@ class InputQueuesTest {
     void recordThatTheExtractorRefuses_isSkipped() {
         InputQueue queue = new InputQueue(LEFT, source());
         queue.reset(0, -1);
-        queue.add(new FetchedRecords(LEFT, List.of(record(0, -1), record(1, 7)), 2));
+        queue.add(new FetchedRecords(LEFT, List.of(record(0, -1), record(1, 7)), 2), Long.MAX_VALUE);
 
         assertThat(queue.peek().record().timestamp()).isEqualTo(7);
         assertThat(queue.size()).isEqualTo(1);
@@ -172,7 +172,7 @@ class InputQueuesTest {
         for (int offset = 0; offset < timestamps.length; offset++) {
             records.add(record(offset, timestamps[offset]));
         }
-        queues.add(new FetchedRecords(partition, records, timestamps.length));
+        queues.queue(partition).add(new FetchedRecords(partition, records, timestamps.length), Long.MAX_VALUE);
     }
 
     private static LogRecord record(long offset, long timestamp) {

@@ -1,0 +1,77 @@
+package io.streamwright.runtime;
+
+import io.streamwright.metrics.TaskMeter;
+import io.streamwright.task.Task;
+
+/**
+ * A task with its worker's accounts of turns, commits and status reports.
+ *
+ * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
+ */
+final class ScheduledTask {
+    /** Limits the turns that one very slow record costs its task. */
+    private static final long MAX_OVERRUN_MS = 1_000;
+
+    private final Task task;
+    private final TaskMeter meter;
+
+    private long overrunMs;
+    private long commitStartedMs = Long.MIN_VALUE;
+    private long reportDueMs = Long.MIN_VALUE;
+
+    ScheduledTask(Task task, TaskMeter meter) {
+        this.task = task;
+        this.meter = meter;
+    }
+
+    Task task() {
+        return task;
+    }
+
+    TaskMeter meter() {
+        return meter;
+    }
+
+    /** Accounts for a turn in which the task did work. */
+    void ranFor(long elapsedMs) {
+        overrunMs = Math.min(MAX_OVERRUN_MS, overrunMs + Math.max(0, elapsedMs - Task.TURN_MS));
+        changed();
+    }
+
+    /**
+     * Returns whether the task gives up this turn to make up for longer ones. A record cannot be interrupted, so this is
+     * how tasks with fast and slow records get equal time.
+     */
+    boolean skipTurn() {
+        if (overrunMs < Task.TURN_MS) {
+            return false;
+        }
+        overrunMs -= Task.TURN_MS;
+        return true;
+    }
+
+    void commit(long nowMs) {
+        commitStartedMs = nowMs;
+        task.commit(nowMs);
+        changed();
+    }
+
+    /** Returns when the last scheduled commit started; {@link Long#MIN_VALUE} before the first. */
+    long commitStartedMs() {
+        return commitStartedMs;
+    }
+
+    /** Makes a status report due. */
+    void changed() {
+        reportDueMs = Long.MIN_VALUE;
+    }
+
+    /** Returns whether the status must be reported now. Without a change, it is due again after the interval. */
+    boolean takeReportDue(long nowMs, long intervalMs) {
+        if (nowMs < reportDueMs) {
+            return false;
+        }
+        reportDueMs = nowMs + intervalMs;
+        return true;
+    }
+}

@@ -1,0 +1,29 @@
+package io.streamwright.task.input;
+
+import io.streamwright.log.LogRecord;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the heap size of serialized records, for the limits of buffers. */
+public final class RecordBytes {
+    /** A record or header object, the headers of its two arrays and the reference to it. */
+    private static final int OVERHEAD_BYTES = 80;
+
+    private RecordBytes() {}
+
+    public static long of(@Nullable LogRecord record) {
+        return record == null ? 0 : of(record.key(), record.value(), record.headers());
+    }
+
+    public static long of(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
+        long bytes = OVERHEAD_BYTES + length(key) + length(value);
+        for (Header header : headers) {
+            bytes += OVERHEAD_BYTES + header.key().length() + length(header.value());
+        }
+        return bytes;
+    }
+
+    private static long length(byte @Nullable [] data) {
+        return data == null ? 0 : data.length;
+    }
+}

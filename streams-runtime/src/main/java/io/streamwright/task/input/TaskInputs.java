@@ -1,0 +1,143 @@
+package io.streamwright.task.input;
+
+import io.streamwright.errors.StreamsException;
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.processor.TaskId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a task's input queues in step with its worker's reader.
+ *
+ * <p>If the log no longer has the next offset of a partition, the queued records are processed first. Then the task
+ * continues at the source's reset offset and logs the gap, or fails if the source has no reset policy.
+ *
+ * <p>Owner: the worker.
+ */
+public final class TaskInputs {
+    private static final Logger LOG = LoggerFactory.getLogger(TaskInputs.class);
+
+    private final TaskId task;
+    private final InputQueues queues;
+    private final StartOffsets startOffsets;
+    private final TaskInput input;
+    private final int maxBufferedRecords;
+    private final Map<TopicPartition, Long> lost = new HashMap<>();
+
+    /** Partitions that had more records on the log at their last fetch. */
+    private final Set<TopicPartition> lagging = new HashSet<>();
+
+    public TaskInputs(
+            TaskId task, InputQueues queues, StartOffsets startOffsets, TaskInput input, int maxBufferedRecords) {
+        this.task = task;
+        this.queues = queues;
+        this.startOffsets = startOffsets;
+        this.input = input;
+        this.maxBufferedRecords = maxBufferedRecords;
+    }
+
+    public InputQueues queues() {
+        return queues;
+    }
+
+    public StartOffsets startOffsets() {
+        return startOffsets;
+    }
+
+    /** Returns whether a partition can be read and its queue is below the limits in records and in bytes. */
+    public boolean hasRoom(TopicPartition partition, long maxBytes) {
+        InputQueue queue = queues.queue(partition);
+        return queue.size() < maxBufferedRecords && queue.bytes() < maxBytes && !lost.containsKey(partition);
+    }
+
+    /**
+     * Queues fetched records, at least one. Those beyond the limit are dropped and fetched again later.
+     *
+     * @param shareBytes the size that the partition's queue may always reach
+     * @param spareBytes the size that may be added regardless of that share
+     * @return the size added
+     */
+    public long add(FetchedRecords fetched, long shareBytes, long spareBytes) {
+        TopicPartition partition = fetched.partition();
+        InputQueue queue = queues.queue(partition);
+        long bytesBefore = queue.bytes();
+        long nextOffset = queue.add(fetched, Math.max(shareBytes - bytesBefore, spareBytes));
+        if (nextOffset != fetched.nextOffset()) {
+            input.seek(partition, nextOffset);
+        }
+        if (input.lag(partition).orElse(0) > 0) {
+            lagging.add(partition);
+        } else {
+            lagging.remove(partition);
+        }
+        return queue.bytes() - bytesBefore;
+    }
+
+    /** Returns whether no record is queued or known to wait on the log. */
+    public boolean isCaughtUp() {
+        return lagging.isEmpty() && queues.nonEmptyCount() == 0;
+    }
+
+    /** Returns whether a record is queued and no partition has to be waited for. */
+    public boolean mayProcess(long nowMs) {
+        return queues.mayProcess(nowMs, input::lag);
+    }
+
+    /** Drops the queued records of a partition and continues reading at an offset. */
+    public void seek(InputQueue queue, long offset, long partitionTime) {
+        lost.remove(queue.partition());
+        lagging.remove(queue.partition());
+        queue.reset(offset, partitionTime);
+        input.seek(queue.partition(), offset);
+    }
+
+    /** Notes that the log no longer has the next offset of a partition. */
+    public void outOfRange(TopicPartition partition, long offset) {
+        lost.put(partition, offset);
+    }
+
+    /**
+     * Goes on behind the gap of each partition that has nothing left to process.
+     *
+     * @throws StreamsException if the source does not say where to go on
+     */
+    public void skipGaps() {
+        if (lost.isEmpty()) {
+            return;
+        }
+        for (Iterator<Map.Entry<TopicPartition, Long>> all = lost.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<TopicPartition, Long> gap = all.next();
+            InputQueue queue = queues.queue(gap.getKey());
+            if (queue.size() == 0) {
+                all.remove();
+                goOn(queue, gap.getValue());
+            }
+        }
+    }
+
+    private void goOn(InputQueue queue, long offset) {
+        TopicPartition partition = queue.partition();
+        if (!startOffsets.isChosen(partition)) {
+            throw new StreamsException(
+                    "the next offset of topic=" + partition.topic() + " partition=" + partition.partition()
+                            + " is offset=" + offset + ", but the log holds " + startOffsets.held(partition)
+                            + " only: the records between are lost. Give the source an AutoOffsetReset, or set"
+                            + " consumer.auto.offset.reset, to go on without them");
+        }
+        long next = startOffsets.again(partition);
+        LOG.warn(
+                "task {} goes on at offset={} of {}: offset={} is not on the log any more, lost={}",
+                task,
+                next,
+                partition,
+                offset,
+                Math.max(0, next - offset));
+        seek(queue, next, queue.partitionTime());
+    }
+}

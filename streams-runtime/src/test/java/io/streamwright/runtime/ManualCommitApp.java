@@ -1,0 +1,172 @@
+package io.streamwright.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.reflect.Reflection;
+import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
+import io.streamwright.log.CommitResult;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.loop.Clock;
+import io.streamwright.task.Task;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * An application on the test's thread with a manual clock, whose commits stay in flight until the test sends them to
+ * the log. A fault armed in the meantime therefore hits a commit that is known to be overlapped.
+ *
+ * <p>Owner: the test.
+ */
+final class ManualCommitApp implements AutoCloseable, Clock {
+    private static final int MAX_ROUNDS = 100_000;
+
+    private final Deque<Runnable> commits = new ArrayDeque<>();
+    private final SteppedApp app;
+
+    private long nowMs;
+
+    /** Starts the application, without running a round. */
+    ManualCommitApp(Topology topology, Properties settings, LogClient log) {
+        LogClient delaying = Reflection.newProxy(LogClient.class, (proxy, method, arguments) -> {
+            Object result = invoke(log, method, arguments);
+            return result instanceof TransactionalWriter writer ? delayCommits(writer) : result;
+        });
+        app = new SteppedApp(
+                topology,
+                new StreamsConfig(settings),
+                delaying,
+                Path.of(
+                        settings.getProperty(StreamsConfig.STATE_DIR_CONFIG),
+                        settings.getProperty(StreamsConfig.APPLICATION_ID_CONFIG)),
+                this);
+        app.start();
+    }
+
+    private TransactionalWriter delayCommits(TransactionalWriter writer) {
+        AtomicBoolean inFlight = new AtomicBoolean();
+        return Reflection.newProxy(TransactionalWriter.class, (proxy, method, arguments) -> {
+            if (inFlight.get() && !method.getName().equals("close")) {
+                throw new AssertionError(method.getName() + " was called during a commit");
+            }
+            return switch (method.getName()) {
+                case "commit" -> {
+                    CompletableFuture<CommitResult> response = new CompletableFuture<>();
+                    inFlight.set(true);
+                    commits.add(() -> {
+                        inFlight.set(false);
+                        relay(writer.commit(), response);
+                    });
+                    yield response;
+                }
+                case "abort" -> {
+                    CompletableFuture<Void> response = new CompletableFuture<>();
+                    relay(writer.abort(), response);
+                    yield response;
+                }
+                default -> invoke(writer, method, arguments);
+            };
+        });
+    }
+
+    /** Waits for the log's thread, so that a response never arrives in the middle of a round. */
+    private static <T> void relay(CompletableFuture<T> from, CompletableFuture<T> to) {
+        try {
+            to.complete(from.join());
+        } catch (CompletionException e) {
+            to.completeExceptionally(e.getCause());
+        }
+    }
+
+    private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
+    SteppedApp stepped() {
+        return app;
+    }
+
+    /** Returns the first task. */
+    Task task() {
+        return app.tasks().iterator().next();
+    }
+
+    /** Returns the number of processed records, including those that were rolled back. */
+    long processed() {
+        return app.tasks().stream().mapToLong(task -> task.status().records()).sum();
+    }
+
+    int commitsInFlight() {
+        return commits.size();
+    }
+
+    void advance(long ms) {
+        nowMs += ms;
+    }
+
+    /** Runs until the worker would wait. */
+    void run() {
+        for (int round = 0; app.step(); round++) {
+            assertThat(round).isLessThan(MAX_ROUNDS);
+        }
+    }
+
+    /** Processes the available input and starts its commit. */
+    void processAndStartCommit() {
+        run();
+        advance(task().commitIntervalMs());
+        run();
+        assertThat(commits).isNotEmpty();
+    }
+
+    /** Sends the commits in flight to the log. The worker sees the responses in its next round. */
+    void sendCommits() {
+        while (!commits.isEmpty()) {
+            commits.remove().run();
+        }
+    }
+
+    /** Runs, with commits and backoffs, until every task has committed all its input, failed or closed. */
+    void finish() {
+        for (int round = 0; round < MAX_ROUNDS; round++) {
+            sendCommits();
+            run();
+            if (app.tasks().stream()
+                    .allMatch(task -> task.isClosed()
+                            || task.status().settled()
+                            || task.status().state().equals("FAILED"))) {
+                return;
+            }
+            advance(10);
+        }
+        throw new AssertionError("the tasks do not finish");
+    }
+
+    @Override
+    public long nowMs() {
+        return nowMs;
+    }
+
+    @Override
+    public long nanoTime() {
+        return TimeUnit.MILLISECONDS.toNanos(nowMs);
+    }
+
+    @Override
+    public void close() {
+        app.stop();
+    }
+}
