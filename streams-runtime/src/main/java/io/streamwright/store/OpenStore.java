@@ -38,7 +38,7 @@ record OpenStore(
     }
 
     /** Writes the open transaction's changes to the changelog, if that is this store's to write. */
-    void writeChanges(TaskStores.ChangelogWriter writer) {
+    void writeChanges(ChangelogWriter writer) {
         Overlay changes = bytes.open();
         if (changes.isEmpty()) {
             return;

@@ -15,6 +15,7 @@ import io.streamwright.state.RecordBufferSpec;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.SessionStoreSpec;
 import io.streamwright.state.SessionStoreWithHeaders;
+import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.StoreProvider;
 import io.streamwright.state.Stores;
@@ -30,12 +31,14 @@ import io.streamwright.state.WindowStoreSpec;
 import io.streamwright.store.records.WaitingRecords;
 import io.streamwright.store.versioned.VersionedBytes;
 import io.streamwright.store.versioned.VersionedStore;
-import java.nio.file.Path;
+import io.streamwright.store.view.StoreBytes;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes stores outside of a task, as a program's own tests do: opened by {@code init}, committed by {@code commit} and {@code
@@ -53,18 +56,24 @@ public final class StandaloneStores implements StoreProvider {
 
     @Override
     public <K, V> KeyValueStore<K, V> keyValueStore(KeyValueStoreSpec<K, V> spec) {
-        return new TypedKeyValueStore.Plain<>(spec);
+        return alone(
+                new TypedKeyValueStore.Plain<>(spec),
+                Stores.keyValueStoreBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde()));
     }
 
     @Override
     public <K, V> TimestampedKeyValueStore<K, V> timestampedKeyValueStore(KeyValueStoreSpec<K, V> spec) {
-        return new TimestampedStore<>(spec);
+        return alone(
+                new TypedKeyValueStore.Timestamped<>(spec),
+                Stores.timestampedKeyValueStoreBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde()));
     }
 
     @Override
     public <K, V> TimestampedKeyValueStoreWithHeaders<K, V> timestampedKeyValueStoreWithHeaders(
             KeyValueStoreSpec<K, V> spec) {
-        return new TypedKeyValueStore.WithHeaders<>(spec);
+        return alone(
+                new TypedKeyValueStore.WithHeaders<>(spec),
+                Stores.timestampedKeyValueStoreWithHeadersBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde()));
     }
 
     @Override
@@ -72,92 +81,119 @@ public final class StandaloneStores implements StoreProvider {
         KeyValueBytesStoreSupplier supplier = location == StoreLocation.PERSISTENT
                 ? Stores.persistentKeyValueStore(name)
                 : Stores.inMemoryKeyValueStore(name);
-        return new TypedKeyValueStore.Plain<>(
-                KeyValueStoreSpec.of(supplier, Serdes.Bytes(), Serdes.ByteArray(), DslStoreFormat.PLAIN));
+        return keyValueStore(KeyValueStoreSpec.of(supplier, Serdes.Bytes(), Serdes.ByteArray(), DslStoreFormat.PLAIN));
     }
 
     @Override
     public KeyValueStore<Bytes, byte[]> lruBytesStore(BuiltInLruStore supplier) {
-        return new TypedKeyValueStore.Plain<>(
-                KeyValueStoreSpec.of(supplier, Serdes.Bytes(), Serdes.ByteArray(), DslStoreFormat.PLAIN));
+        return keyValueStore(KeyValueStoreSpec.of(supplier, Serdes.Bytes(), Serdes.ByteArray(), DslStoreFormat.PLAIN));
     }
 
     @Override
     public <K, V> WindowStore<K, V> windowStore(WindowStoreSpec<K, V> spec) {
-        return new TypedWindowStore.Plain<>(spec);
+        return alone(
+                new TypedWindowStore.Plain<>(spec),
+                Stores.windowStoreBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde()));
     }
 
     @Override
     public <K, V> TimestampedWindowStore<K, V> timestampedWindowStore(WindowStoreSpec<K, V> spec) {
-        return new TypedWindowStore.Dated<>(spec);
+        return alone(
+                new TypedWindowStore.Timestamped<>(spec),
+                Stores.timestampedWindowStoreBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde()));
     }
 
     @Override
     public <K, V> TimestampedWindowStoreWithHeaders<K, V> timestampedWindowStoreWithHeaders(
             WindowStoreSpec<K, V> spec) {
-        return new TypedWindowStore.WithHeaders<>(spec);
+        return alone(
+                new TypedWindowStore.WithHeaders<>(spec),
+                Stores.timestampedWindowStoreWithHeadersBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde()));
     }
 
     @Override
     public WindowStore<Bytes, byte[]> windowBytesStore(BuiltInWindowStore supplier) {
-        return new TypedWindowStore.Plain<>(
-                WindowStoreSpec.of(supplier, Serdes.Bytes(), Serdes.ByteArray(), DslStoreFormat.PLAIN));
+        return windowStore(WindowStoreSpec.of(supplier, Serdes.Bytes(), Serdes.ByteArray(), DslStoreFormat.PLAIN));
     }
 
     @Override
     public <K, V> SessionStore<K, V> sessionStore(SessionStoreSpec<K, V> spec) {
-        return new TypedSessionStore.Plain<>(spec);
+        return alone(
+                new TypedSessionStore.Plain<>(spec),
+                Stores.sessionStoreBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde()));
     }
 
     @Override
     public <K, V> SessionStoreWithHeaders<K, V> sessionStoreWithHeaders(SessionStoreSpec<K, V> spec) {
-        return new TypedSessionStore.WithHeaders<>(spec);
+        return alone(
+                new TypedSessionStore.WithHeaders<>(spec),
+                Stores.sessionStoreWithHeadersBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde()));
     }
 
     @Override
     public SessionStore<Bytes, byte[]> sessionBytesStore(BuiltInSessionStore supplier) {
-        return new TypedSessionStore.Plain<>(
-                SessionStoreSpec.of(supplier, Serdes.Bytes(), Serdes.ByteArray(), DslStoreFormat.PLAIN));
+        return sessionStore(SessionStoreSpec.of(supplier, Serdes.Bytes(), Serdes.ByteArray(), DslStoreFormat.PLAIN));
     }
 
     @Override
     public <K, V> StateStore buffer(BufferStoreSpec<K, V> spec) {
-        return new SuppressionBuffer<>(spec);
+        return alone(new SuppressionBuffer<>(spec), spec.withoutChangelog().builder());
     }
 
     @Override
     public <K, V> VersionedKeyValueStore<K, V> versionedStore(VersionedStoreSpec<K, V> spec) {
-        return new VersionedStore<>(spec);
+        return alone(
+                new VersionedStore<>(spec),
+                Stores.versionedKeyValueStoreBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde()));
     }
 
     @Override
     public VersionedBytesStore versionedBytesStore(BuiltInVersionedStore supplier) {
-        return new VersionedBytes(supplier);
+        return new VersionedBytes(versionedStore(VersionedStoreSpec.of(supplier, Serdes.Bytes(), Serdes.ByteArray())));
     }
 
     @Override
     public StateStore recordBuffer(RecordBufferSpec<?, ?> spec) {
-        return new WaitingRecords<>(spec);
+        return alone(new WaitingRecords<>(spec), spec.withoutChangelog().builder());
     }
 
-    /** Opens a store by itself, in a directory of its own. */
-    static TaskStores open(TypedStore<?, ?> store, StateStoreContext context) {
-        Path directory = context.stateDir().toPath().resolve(store.name());
-        TaskStores stores = TaskStores.openAlone(new TaskStoresOptions(
-                context.taskId(),
-                directory,
-                List.of(new TaskStore(store.unlogged(), Optional.empty(), false)),
-                () -> UNKNOWN_TIMESTAMP,
-                context,
-                0));
-        store.open(stores.bytes(store.name()), context.applicationId() + "-" + store.name() + "-changelog", context);
-        return stores;
+    private static <T extends TypedStore<?, ?>> T alone(T store, StoreBuilder<?> builder) {
+        store.standAlone(new OwnStorage(builder.withLoggingDisabled()));
+        return store;
     }
 
-    /** Makes what was written the committed content. */
-    static void commit(TaskStores stores) {
-        stores.writeChanges((changelog, timestamp, key, value, headers) -> {});
-        stores.seal();
-        stores.commit(Map.of());
+    /** Holds one store, without a changelog, in a directory of its own. */
+    private static final class OwnStorage implements TypedStore.Standalone {
+        private final StoreBuilder<?> builder;
+        private @Nullable TaskStores stores;
+
+        OwnStorage(StoreBuilder<?> builder) {
+            this.builder = builder;
+        }
+
+        @Override
+        public StoreBytes open(StateStoreContext context) {
+            stores = TaskStores.openAlone(new TaskStoresOptions(
+                    context.taskId(),
+                    context.stateDir().toPath().resolve(builder.name()),
+                    List.of(new TaskStore(builder, Optional.empty(), false)),
+                    () -> UNKNOWN_TIMESTAMP,
+                    context,
+                    0));
+            return stores.bytes(builder.name());
+        }
+
+        @Override
+        public void commit() {
+            TaskStores opened = Objects.requireNonNull(stores);
+            opened.writeChanges((changelog, timestamp, key, value, headers) -> {});
+            opened.seal();
+            opened.commit(Map.of());
+        }
+
+        @Override
+        public void close() {
+            Objects.requireNonNull(stores).close();
+        }
     }
 }

@@ -228,14 +228,7 @@ final class StoreAssembly {
     }
 
     private StoreLayout layout(TaskStore definition) {
-        StoreSpec<?> spec = spec(definition);
-        ValueLayout values = switch (spec.format()) {
-            case PLAIN -> ValueLayout.PLAIN;
-            case TIMESTAMPED -> ValueLayout.TIMESTAMPED;
-            case HEADERS ->
-                spec instanceof SessionStoreSpec<?, ?> ? ValueLayout.HEADERS : ValueLayout.HEADERS_AND_TIMESTAMP;
-        };
-        return new StoreLayout(definition.name(), values, definition.changelog());
+        return new StoreLayout(definition.name(), ValueLayout.of(spec(definition)), definition.changelog());
     }
 
     private CommittedStorage storage(StoreLocation location) {

@@ -28,7 +28,7 @@ public interface StoreKeys {
      * @param values how values lie
      */
     default Header[] headers(TransactionalStore store, Overlay.Write write, ValueLayout values) {
-        return values.changelogHeaders(write.value(), write.headersOfDeletion());
+        return values.headers(write.value(), write.headersOfDeletion());
     }
 
     /** Returns what committing the sealed transaction leaves behind; empty if nothing. */
@@ -57,9 +57,7 @@ public interface StoreKeys {
         public static Logged of(byte[] key, Overlay.Write write, ValueLayout values) {
             byte[] stored = write.value();
             return new Logged(
-                    key,
-                    stored == null ? null : values.toChangelog(stored),
-                    values.changelogTimestamp(stored, write.timestamp()));
+                    key, stored == null ? null : values.value(stored), values.timestamp(stored, write.timestamp()));
         }
     }
 
@@ -87,9 +85,7 @@ public interface StoreKeys {
                     if (key != null) {
                         receiver.accept(
                                 Bytes.wrap(key),
-                                value == null
-                                        ? null
-                                        : values.fromChangelog(value, record.timestamp(), record.headers()));
+                                value == null ? null : values.encode(value, record.timestamp(), record.headers()));
                     }
                 }
             });

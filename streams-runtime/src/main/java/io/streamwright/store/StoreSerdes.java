@@ -1,16 +1,16 @@
 package io.streamwright.store;
 
 import io.streamwright.errors.StreamsException;
+import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StateStoreContext;
-import io.streamwright.state.AggregationWithHeaders;
-import io.streamwright.state.ValueAndTimestamp;
-import io.streamwright.state.ValueTimestampHeaders;
-import io.streamwright.store.committed.HeaderBytes;
+import io.streamwright.state.StoreSpec;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.topology.DefaultSerdesAware;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
@@ -19,22 +19,24 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns keys and values of one store into bytes and back; null never reaches a serde.
+ * Serializes and deserializes the keys and values of one store. Null never reaches a serde.
  *
- * <p>Owner: the worker that owns the task, as serdes need not be thread-safe.
+ * <p>Arrays are copied in both directions: a serde may pass its argument through, and user code may change it later.
  *
  * @param <K> the keys
- * @param <V> the values, without timestamps
+ * @param <V> the values, without timestamps and headers
  */
 public final class StoreSerdes<K, V> {
     private final String store;
     /** What serdes are told as the topic: the changelog, as a schema registry knows it. */
     private final String topic;
 
+    private final ValueLayout layout;
     private final Part<K> keys;
     private final Part<V> values;
 
-    private StoreSerdes(String store, String topic, Part<K> keys, Part<V> values) {
+    private StoreSerdes(String store, String topic, ValueLayout layout, Part<K> keys, Part<V> values) {
+        this.layout = layout;
         this.store = store;
         this.topic = topic;
         this.keys = keys;
@@ -48,15 +50,17 @@ public final class StoreSerdes<K, V> {
      */
     @SuppressWarnings(
             "unchecked") // The defaults have the types of the program's keys and values, or fail with a clear message.
-    public static <K, V> StoreSerdes<K, V> of(
-            String store,
-            @Nullable Serde<K> keySerde,
-            @Nullable Serde<V> valueSerde,
-            String topic,
-            StateStoreContext context) {
-        Part<K> keys = Part.of(store, "key", keySerde, () -> (Serde<K>) context.keySerde(), context::keySerde);
-        Part<V> values = Part.of(store, "value", valueSerde, () -> (Serde<V>) context.valueSerde(), context::keySerde);
-        return new StoreSerdes<>(store, topic, keys, values);
+    public static <K, V> StoreSerdes<K, V> of(StoreSpec<?> spec, String topic, StateStoreContext context) {
+        String store = spec.name();
+        Part<K> keys = Part.of(
+                store, "key", (Serde<K>) spec.keySerde(), () -> (Serde<K>) context.keySerde(), context::keySerde);
+        Part<V> values = Part.of(
+                store, "value", (Serde<V>) spec.valueSerde(), () -> (Serde<V>) context.valueSerde(), context::keySerde);
+        return new StoreSerdes<>(store, topic, ValueLayout.of(spec), keys, values);
+    }
+
+    ValueLayout layout() {
+        return layout;
     }
 
     /** Returns the bytes of a key. */
@@ -66,40 +70,31 @@ public final class StoreSerdes<K, V> {
 
     /** Returns the bytes of a key whose serializer reads or adds headers; null for none. */
     Bytes key(K key, @Nullable Headers headers) {
-        byte[] bytes = keys.serialize(store, topic, headers, key);
+        byte[] bytes = keys.serialize(store, topic, headers, Objects.requireNonNull(key, "key cannot be null"));
         if (bytes == null) {
             throw new NullPointerException("store " + store + ": the key serializer "
                     + keys.serde.serializer().getClass().getName() + " returned null for a key that is not null");
         }
-        return Bytes.wrap(bytes);
+        return Bytes.wrap(bytes.clone());
     }
 
     /** Returns the bytes of a prefix of keys. */
     <P> Bytes prefix(P prefix, Serializer<P> serializer) {
-        return Bytes.wrap(serializer.serialize(topic, prefix));
+        return Bytes.wrap(serializer.serialize(topic, prefix).clone());
     }
 
     /** Returns the bytes of a value; null if the serializer makes nothing of it, which deletes the key. */
     public byte @Nullable [] value(V value) {
-        return values.serialize(store, topic, null, value);
+        byte[] bytes = values.serialize(store, topic, null, value);
+        return bytes == null ? null : bytes.clone();
     }
 
-    /**
-     * Returns the bytes of a value behind headers; null if the serializer makes nothing of it, which deletes the key.
-     *
-     * @param headers what the serializer adds to them is kept
-     */
-    byte @Nullable [] withHeaders(Headers headers, V value) {
-        byte[] bytes = values.serialize(store, topic, headers, value);
-        return bytes == null ? null : HeaderBytes.before(headers.toArray(), bytes);
-    }
-
-    /** The same for a value with a timestamp, in milliseconds since the epoch. */
-    byte @Nullable [] withHeaders(Headers headers, V value, long timestamp) {
+    /** Returns a value in the store's layout; null if the serializer returns null, which deletes the key. */
+    byte @Nullable [] stored(V value, long timestamp, @Nullable Headers headers) {
         byte[] bytes = values.serialize(store, topic, headers, value);
         return bytes == null
                 ? null
-                : HeaderBytes.before(headers.toArray(), ValueLayout.withTimestamp(bytes, timestamp));
+                : layout.encode(bytes, timestamp, headers == null ? LogRecord.NO_HEADERS : headers.toArray());
     }
 
     /**
@@ -108,12 +103,13 @@ public final class StoreSerdes<K, V> {
      * @throws StreamsException if the deserializer makes nothing of them
      */
     public K readKey(Bytes key) {
-        return readKey(key, null);
+        return readKey(key, null, LogRecord.NO_HEADERS);
     }
 
-    /** Returns the key of bytes, whose deserializer reads the headers of its value; null for none. */
-    K readKey(Bytes key, @Nullable Headers headers) {
-        K read = keys.deserialize(store, topic, headers, key.get());
+    /** Deserializes a key with the headers of its stored value, or with those of its deletion. */
+    K readKey(Bytes key, byte @Nullable [] stored, Header[] ofDeletion) {
+        K read = keys.deserialize(
+                store, topic, headers(stored, ofDeletion), key.get().clone());
         if (read == null) {
             throw new StreamsException("store " + store + ": the key deserializer "
                     + keys.serde.deserializer().getClass().getName() + " returned null for "
@@ -124,46 +120,21 @@ public final class StoreSerdes<K, V> {
 
     /** Returns the value of bytes; null if the deserializer makes nothing of them. */
     public @Nullable V readValue(byte[] value) {
-        return values.deserialize(store, topic, null, value);
+        return values.deserialize(store, topic, null, value.clone());
     }
 
-    /** Returns the value of bytes, whose deserializer reads headers; null if it makes nothing of them. */
-    @Nullable
-    V readValue(Headers headers, byte[] value) {
-        return values.deserialize(store, topic, headers, value);
+    /** Deserializes a value in the store's layout; null if there is none, or the deserializer returns null. */
+    <S> @Nullable S read(byte @Nullable [] stored, ValueShape<V, S> shape) {
+        if (stored == null) {
+            return null;
+        }
+        Headers headers = headers(stored, LogRecord.NO_HEADERS);
+        return shape.wrap(
+                values.deserialize(store, topic, headers, layout.value(stored)), layout.timeOf(stored), headers);
     }
 
-    /** Returns the bytes of a value with its timestamp; null if the serializer makes nothing of it, which deletes the key. */
-    byte @Nullable [] pair(ValueAndTimestamp<V> pair) {
-        V value = ValueAndTimestamp.getValueOrNull(pair);
-        byte[] bytes = value == null ? null : value(value);
-        return bytes == null ? null : ValueLayout.withTimestamp(bytes, pair.timestamp());
-    }
-
-    @Nullable
-    ValueAndTimestamp<V> readPair(byte[] stored) {
-        V value = readValue(ValueLayout.TIMESTAMPED.toChangelog(stored));
-        return ValueAndTimestamp.make(value, ValueLayout.TIMESTAMPED.timeOf(stored));
-    }
-
-    @Nullable
-    ValueTimestampHeaders<V> readWithHeaders(byte[] stored) {
-        Headers headers = new RecordHeaders(HeaderBytes.of(stored));
-        V value = readValue(headers, ValueLayout.HEADERS_AND_TIMESTAMP.toChangelog(stored));
-        return ValueTimestampHeaders.make(value, ValueLayout.HEADERS_AND_TIMESTAMP.timeOf(stored), headers);
-    }
-
-    /** Returns what a store with headers holds, without them. */
-    @Nullable
-    ValueAndTimestamp<V> readPairWithoutHeaders(byte[] stored) {
-        ValueTimestampHeaders<V> value = readWithHeaders(stored);
-        return value == null ? null : ValueAndTimestamp.make(value.value(), value.timestamp());
-    }
-
-    @Nullable
-    AggregationWithHeaders<V> readAggregation(byte[] stored) {
-        Headers headers = new RecordHeaders(HeaderBytes.of(stored));
-        return AggregationWithHeaders.make(readValue(headers, HeaderBytes.behind(stored)), headers);
+    private @Nullable Headers headers(byte @Nullable [] stored, Header[] ofDeletion) {
+        return layout.hasHeaders() ? new RecordHeaders(layout.headers(stored, ofDeletion)) : null;
     }
 
     /**

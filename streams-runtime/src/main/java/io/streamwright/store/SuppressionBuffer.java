@@ -1,10 +1,8 @@
 package io.streamwright.store;
 
 import io.streamwright.log.LogRecord;
-import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.state.BufferStoreSpec;
-import io.streamwright.state.StoreBuilder;
 import io.streamwright.store.buffer.BufferFormat;
 import io.streamwright.store.buffer.BufferedUpdate;
 import io.streamwright.store.buffer.TimeOrder;
@@ -40,18 +38,8 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
     private @Nullable TimeOrder order;
 
     SuppressionBuffer(BufferStoreSpec<K, V> spec) {
-        super(spec.name());
+        super(spec);
         this.spec = spec;
-    }
-
-    @Override
-    protected StoreSerdes<K, V> serdes(String topic, StateStoreContext context) {
-        return StoreSerdes.of(spec.name(), spec.keySerde(), spec.valueSerde(), topic, context);
-    }
-
-    @Override
-    protected StoreBuilder<?> unlogged() {
-        return spec.withoutChangelog().builder();
     }
 
     @Override

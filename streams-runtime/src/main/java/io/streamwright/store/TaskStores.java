@@ -27,8 +27,6 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.header.Header;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -464,21 +462,5 @@ public final class TaskStores implements AutoCloseable {
     /** Returns the bytes of a store. */
     TransactionalStore bytes(String store) {
         return named(store).bytes();
-    }
-
-    /** Takes changelog records into the task's open transaction. Owner: the worker that owns the task. */
-    @FunctionalInterface
-    public interface ChangelogWriter {
-
-        /**
-         * Appends a record.
-         *
-         * @param changelog where to
-         * @param timestamp milliseconds since the epoch
-         * @param key serialized key
-         * @param value serialized value; null if the key was deleted
-         * @param headers in their order
-         */
-        void append(TopicPartition changelog, long timestamp, byte[] key, byte @Nullable [] value, Header[] headers);
     }
 }

@@ -1,27 +1,26 @@
 package io.streamwright.store;
 
-import io.streamwright.DslStoreFormat;
 import io.streamwright.KeyValue;
 import io.streamwright.errors.InvalidStateStoreException;
-import io.streamwright.processor.StateStoreContext;
+import io.streamwright.log.LogRecord;
 import io.streamwright.state.KeepsHeaders;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.KeyValueStoreSpec;
-import io.streamwright.state.StoreBuilder;
-import io.streamwright.state.Stores;
+import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStoreWithHeaders;
+import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.ValueTimestampHeaders;
-import io.streamwright.store.committed.HeaderBytes;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
+import io.streamwright.topology.RowsByTime;
+import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableStore;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A key-value store as processors see it: serdes around a {@link TransactionalStore}.
  *
- * <p>A subclass says how a value is stored; nothing else differs between kinds of values.
+ * <p>The subclasses only bind a public store interface to its {@link ValueShape}.
  *
  * <p>Owner: the worker that owns the task.
  *
@@ -37,46 +36,21 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the values without timestamps
  * @param <S> the values that the program puts and gets
  */
-abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements KeyValueStore<K, S> {
+abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements KeyValueStore<K, S>, TableStore<K, V> {
     private final KeyValueStoreSpec<K, V> spec;
+    private final ValueShape<V, S> shape;
 
-    TypedKeyValueStore(KeyValueStoreSpec<K, V> spec) {
-        super(spec.name());
+    TypedKeyValueStore(KeyValueStoreSpec<K, V> spec, ValueShape<V, S> shape) {
+        super(spec);
         this.spec = spec;
-    }
-
-    /**
-     * Returns the stored bytes of a value; null if that deletes the key.
-     *
-     * @param headers as {@link #headersWith} says; null if the store keeps none
-     */
-    abstract byte @Nullable [] toBytes(StoreSerdes<K, V> serdes, S value, @Nullable Headers headers);
-
-    /** Returns the value of stored bytes; null if the deserializer makes nothing of them. */
-    abstract @Nullable S fromBytes(StoreSerdes<K, V> serdes, byte[] stored);
-
-    /**
-     * Returns the headers that go with a key.
-     *
-     * @param bytes knows those of the record in work
-     * @param value what is put; null to delete or to look
-     * @return null if the store keeps none
-     */
-    @Nullable
-    Headers headersWith(StoreBytes bytes, @Nullable S value) {
-        return spec.format() == DslStoreFormat.HEADERS ? bytes.currentHeaders() : null;
-    }
-
-    @Override
-    protected StoreSerdes<K, V> serdes(String topic, StateStoreContext context) {
-        return StoreSerdes.of(spec.name(), spec.keySerde(), spec.valueSerde(), topic, context);
+        this.shape = shape;
     }
 
     /** Returns a store of the kind that is asked for. */
     static <K, V> TypedKeyValueStore<K, V, ?> of(KeyValueStoreSpec<K, V> spec) {
         return switch (spec.format()) {
             case PLAIN -> new Plain<>(spec);
-            case TIMESTAMPED -> new TimestampedStore<>(spec);
+            case TIMESTAMPED -> new Timestamped<>(spec);
             case HEADERS -> new WithHeaders<>(spec);
         };
     }
@@ -87,56 +61,43 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
     }
 
     @Override
-    protected StoreBuilder<?> unlogged() {
-        StoreBuilder<?> builder = switch (spec.format()) {
-            case PLAIN -> Stores.keyValueStoreBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde());
-            case TIMESTAMPED ->
-                Stores.timestampedKeyValueStoreBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde());
-            case HEADERS ->
-                Stores.timestampedKeyValueStoreWithHeadersBuilder(spec.supplier(), spec.keySerde(), spec.valueSerde());
-        };
-        return builder.withLoggingDisabled();
+    public StoredRow<K, V> row(K key) {
+        Ground<K, V> ground = ground();
+        Row<K, V> row = ground.keyRow(key);
+        return row.holding(ground.bytes().get(row.keyBytes()));
+    }
+
+    @Override
+    public StoredRow<K, V> write(K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> previous) {
+        Row<K, V> row =
+                ground().row(key, ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), previous);
+        put(row);
+        return row;
     }
 
     @Override
     public void put(K key, @Nullable S value) {
-        StoreBytes bytes = ground().bytes();
-        Headers headers = headersWith(bytes, value);
-        put(keyBytes(key, headers), value, headers);
+        put(ground().row(key, value, shape, null));
     }
 
-    private void put(Bytes key, @Nullable S value, @Nullable Headers headers) {
-        Ground<K, V> current = ground();
-        byte[] stored = value == null ? null : toBytes(current.serdes(), value, headers);
-        if (stored != null || headers == null) {
-            current.bytes().put(key, stored);
-        } else {
-            // What deletes has the headers of the record in work, whatever its own are.
-            Headers ofDeletion = value == null ? headers : current.bytes().currentHeaders();
-            current.bytes().put(key, null, ofDeletion.toArray());
-        }
-    }
-
-    private Bytes keyBytes(K key, @Nullable Headers headers) {
-        return ground().serdes().key(Objects.requireNonNull(key, "key cannot be null"), headers);
+    private void put(Row<K, V> row) {
+        ground().bytes().put(row.keyBytes(), row.stored(), row.headersOfDeletion());
     }
 
     private Bytes keyBytes(K key) {
-        return keyBytes(key, headersWith(ground().bytes(), null));
+        return ground().keyRow(key).keyBytes();
     }
 
     @Override
     public @Nullable S putIfAbsent(K key, @Nullable S value) {
         Ground<K, V> current = ground();
         current.bytes().requireWritable();
-        Headers headers = headersWith(current.bytes(), value);
-        Bytes keyBytes = keyBytes(key, headers);
-        byte[] present = current.bytes().get(keyBytes);
+        Row<K, V> row = current.row(key, value, shape, null);
+        byte[] present = current.bytes().get(row.keyBytes());
         if (present == null) {
-            put(keyBytes, value, headers);
-            return null;
+            put(row);
         }
-        return fromBytes(current.serdes(), present);
+        return current.serdes().read(present, shape);
     }
 
     @Override
@@ -149,18 +110,17 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
     @Override
     public @Nullable S delete(K key) {
         Ground<K, V> current = ground();
-        Headers headers = headersWith(current.bytes(), null);
-        Bytes keyBytes = keyBytes(key, headers);
-        byte[] present = current.bytes().get(keyBytes);
-        put(keyBytes, null, headers);
-        return present == null ? null : fromBytes(current.serdes(), present);
+        Row<K, V> row = current.keyRow(key);
+        byte[] present = current.bytes().get(row.keyBytes());
+        put(row);
+        return current.serdes().read(present, shape);
     }
 
     @Override
     public @Nullable S get(K key) {
         Ground<K, V> current = ground();
         byte[] present = current.bytes().get(keyBytes(key));
-        return present == null ? null : fromBytes(current.serdes(), present);
+        return current.serdes().read(present, shape);
     }
 
     @Override
@@ -232,7 +192,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         @SuppressWarnings("NullAway") // A value that the deserializer makes nothing of is null here, as it is in get.
         public KeyValue<K, S> next() {
             K key = peekNextKey();
-            S value = fromBytes(serdes, entries.value());
+            S value = serdes.read(entries.value(), shape);
             entries.advance();
             return KeyValue.pair(key, value);
         }
@@ -242,9 +202,8 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
             if (!hasNext()) {
                 throw new NoSuchElementException("no more entries in this range of store " + name());
             }
-            Headers headers =
-                    spec.format() == DslStoreFormat.HEADERS ? new RecordHeaders(HeaderBytes.of(entries.value())) : null;
-            return serdes.readKey(entries.key(), headers);
+
+            return serdes.readKey(entries.key(), entries.value(), LogRecord.NO_HEADERS);
         }
 
         @Override
@@ -253,32 +212,40 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         }
     }
 
-    /** Keeps values as they are. Owner: as above. */
+    /** Keeps values as they are. */
     static final class Plain<K, V> extends TypedKeyValueStore<K, V, V> {
         Plain(KeyValueStoreSpec<K, V> spec) {
-            super(spec);
-        }
-
-        @Override
-        byte @Nullable [] toBytes(StoreSerdes<K, V> serdes, V value, @Nullable Headers headers) {
-            return serdes.value(value);
-        }
-
-        @Override
-        @Nullable
-        V fromBytes(StoreSerdes<K, V> serdes, byte[] stored) {
-            return serdes.readValue(stored);
+            super(spec, new ValueShape.Bare<>());
         }
     }
 
-    /** Keeps values with timestamps and headers (KIP-1271). Owner: as above. */
+    /** Keeps values with timestamps, or shows those of a store with headers. */
+    static final class Timestamped<K, V> extends TypedKeyValueStore<K, V, ValueAndTimestamp<V>>
+            implements TimestampedKeyValueStore<K, V>, RowsByTime<K> {
+        Timestamped(KeyValueStoreSpec<K, V> spec) {
+            super(spec, new ValueShape.Timestamped<>());
+        }
+
+        @Override
+        public List<K> keysNotAfter(long timeMs) {
+            Ground<K, V> ground = ground();
+            if (!(ground.bytes() instanceof TimedRows rows)) {
+                throw new IllegalStateException("store " + name() + " does not find rows by time");
+            }
+            return rows.keysNotAfter(timeMs).stream()
+                    .map(key -> ground.serdes().readKey(key, rows.get(key), LogRecord.NO_HEADERS))
+                    .toList();
+        }
+    }
+
+    /** Keeps values with timestamps and headers (KIP-1271). */
     static final class WithHeaders<K, V> extends TypedKeyValueStore<K, V, ValueTimestampHeaders<V>>
             implements TimestampedKeyValueStoreWithHeaders<K, V>, KeepsHeaders {
         private final KeyValueStoreSpec<K, V> spec;
-        private @Nullable TimestampedStore<K, V> withoutHeaders;
+        private @Nullable Timestamped<K, V> withoutHeaders;
 
         WithHeaders(KeyValueStoreSpec<K, V> spec) {
-            super(spec);
+            super(spec, new ValueShape.WithHeaders<>());
             this.spec = spec;
         }
 
@@ -288,31 +255,13 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         }
 
         @Override
-        public TimestampedStore<K, V> withoutHeaders() {
-            TimestampedStore<K, V> face = withoutHeaders;
+        public Timestamped<K, V> withoutHeaders() {
+            Timestamped<K, V> face = withoutHeaders;
             if (face == null) {
-                face = onSameGround(new TimestampedStore<>(spec));
+                face = onSameGround(new Timestamped<>(spec));
                 withoutHeaders = face;
             }
             return face;
-        }
-
-        @Override
-        @Nullable
-        Headers headersWith(StoreBytes bytes, @Nullable ValueTimestampHeaders<V> value) {
-            return value == null ? bytes.currentHeaders() : value.headers();
-        }
-
-        @Override
-        byte @Nullable [] toBytes(StoreSerdes<K, V> serdes, ValueTimestampHeaders<V> value, @Nullable Headers headers) {
-            V bare = ValueTimestampHeaders.getValueOrNull(value);
-            return bare == null ? null : serdes.withHeaders(value.headers(), bare, value.timestamp());
-        }
-
-        @Override
-        @Nullable
-        ValueTimestampHeaders<V> fromBytes(StoreSerdes<K, V> serdes, byte[] stored) {
-            return serdes.readWithHeaders(stored);
         }
     }
 }

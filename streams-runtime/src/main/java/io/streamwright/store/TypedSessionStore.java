@@ -4,7 +4,6 @@ import io.streamwright.DslStoreFormat;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.AggregationWithHeaders;
 import io.streamwright.state.BuiltInSessionStore;
 import io.streamwright.state.KeepsHeaders;
@@ -12,11 +11,8 @@ import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.SessionStoreSpec;
 import io.streamwright.state.SessionStoreWithHeaders;
-import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.StoreLocation;
-import io.streamwright.state.Stores;
 import io.streamwright.store.committed.KeyRange;
-import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.window.SessionKey;
 import io.streamwright.store.window.WindowsSpec;
@@ -24,8 +20,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
-import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements SessionStore<K, S> {
     private final SessionStoreSpec<K, V> spec;
+    private final ValueShape<V, S> shape;
     private final BuiltInSessionStore supplier;
 
-    TypedSessionStore(SessionStoreSpec<K, V> spec) {
-        super(
-                WindowsSpec.of(builtIn(spec)),
-                spec.format() == DslStoreFormat.HEADERS ? ValueLayout.HEADERS : ValueLayout.PLAIN);
+    TypedSessionStore(SessionStoreSpec<K, V> spec, ValueShape<V, S> shape) {
+        super(spec, WindowsSpec.of(builtIn(spec)));
         this.spec = spec;
+        this.shape = shape;
         this.supplier = builtIn(spec);
     }
 
@@ -56,40 +50,14 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
                         + spec.supplier().getClass().getName() + ": take a supplier of session stores from Stores"));
     }
 
-    /**
-     * Returns the stored bytes of a value; null if that deletes the session.
-     *
-     * @param headers as {@link #headersWith} says; null if the store keeps none
-     */
-    abstract byte @Nullable [] toBytes(StoreSerdes<K, V> serdes, S value, @Nullable Headers headers);
-
-    /** Returns the headers that go with a value; null if the store keeps none. */
-    abstract @Nullable Headers headersWith(S value);
-
-    /** Returns the value of stored bytes; null if the deserializer makes nothing of them. */
-    abstract @Nullable S fromBytes(StoreSerdes<K, V> serdes, byte[] stored);
-
     /** Returns a store of the kind that is asked for. */
     static <K, V> TypedSessionStore<K, V, ?> of(SessionStoreSpec<K, V> spec) {
         return spec.format() == DslStoreFormat.HEADERS ? new WithHeaders<>(spec) : new Plain<>(spec);
     }
 
     @Override
-    protected StoreSerdes<K, V> serdes(String topic, StateStoreContext context) {
-        return StoreSerdes.of(spec.name(), spec.keySerde(), spec.valueSerde(), topic, context);
-    }
-
-    @Override
     protected TypedStore<K, V> again() {
         return of(spec);
-    }
-
-    @Override
-    protected StoreBuilder<?> unlogged() {
-        StoreBuilder<?> builder = spec.format() == DslStoreFormat.HEADERS
-                ? Stores.sessionStoreWithHeadersBuilder(supplier, spec.keySerde(), spec.valueSerde())
-                : Stores.sessionStoreBuilder(supplier, spec.keySerde(), spec.valueSerde());
-        return builder.withLoggingDisabled();
     }
 
     /** Returns the highest end of a session: a session ends with a record, and a deleted one is still known to have ended. */
@@ -100,15 +68,20 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
 
     @Override
     public void put(Windowed<K> sessionKey, @Nullable S aggregate) {
-        Ground<K, V> ground = ground();
         Window session =
                 Objects.requireNonNull(sessionKey, "session cannot be null").window();
-        Headers headers = aggregate == null ? currentHeaders(ground) : headersWith(aggregate);
-        byte[] key = keyBytes(ground, sessionKey.key(), headers);
-        byte[] stored = aggregate == null ? null : toBytes(ground.serdes(), aggregate, headers);
-        // What deletes has the headers of the record in work, whatever its own are.
-        Headers ofDeletion = aggregate == null || stored != null ? headers : currentHeaders(ground);
-        put(ground, header(ground), SessionKey.of(key, session.start(), session.end()), stored, ofDeletion);
+        putRow(ground().row(sessionKey.key(), aggregate, shape, null), session);
+    }
+
+    @Override
+    byte[] windowKey(byte[] key, Window session) {
+        return SessionKey.of(key, session.start(), session.end());
+    }
+
+    @Override
+    void putRow(Row<K, V> row, Window session) {
+        Ground<K, V> ground = ground();
+        put(ground, header(ground), windowKey(row.keyBytes().get(), session), row);
     }
 
     @Override
@@ -120,7 +93,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     public @Nullable S fetchSession(K key, long sessionStartTime, long sessionEndTime) {
         Ground<K, V> ground = ground();
         byte[] stored = find(ground, SessionKey.of(keyBytes(ground, key), sessionStartTime, sessionEndTime));
-        return stored == null ? null : fromBytes(ground.serdes(), stored);
+        return ground.serdes().read(stored, shape);
     }
 
     @Override
@@ -214,7 +187,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
                 (stored, value) -> new Windowed<>(
                         readKey(ground, stored, value),
                         new SessionWindow(SessionKey.startOf(stored.get()), layout().timeOf(stored))),
-                stored -> fromBytes(ground.serdes(), stored));
+                stored -> ground.serdes().read(stored, shape));
     }
 
     @Override
@@ -222,44 +195,22 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         return supplier.location() == StoreLocation.PERSISTENT;
     }
 
-    /** Keeps values as they are, or shows those of a store with headers. Owner: as above. */
+    /** Keeps values as they are, or shows those of a store with headers. */
     static final class Plain<K, V> extends TypedSessionStore<K, V, V> {
-        /** Whether it is what a store with headers shows without them. */
-        private final boolean beside;
 
         Plain(SessionStoreSpec<K, V> spec) {
-            super(spec);
-            beside = spec.format() == DslStoreFormat.HEADERS;
-        }
-
-        @Override
-        @Nullable
-        Headers headersWith(V value) {
-            return beside ? new RecordHeaders() : null;
-        }
-
-        @Override
-        byte @Nullable [] toBytes(StoreSerdes<K, V> serdes, V value, @Nullable Headers headers) {
-            return headers == null ? serdes.value(value) : serdes.withHeaders(headers, value);
-        }
-
-        @Override
-        @Nullable
-        V fromBytes(StoreSerdes<K, V> serdes, byte[] stored) {
-            return beside
-                    ? AggregationWithHeaders.getAggregationOrNull(serdes.readAggregation(stored))
-                    : serdes.readValue(stored);
+            super(spec, new ValueShape.Bare<>());
         }
     }
 
-    /** Keeps values with headers (KIP-1271). Owner: as above. */
+    /** Keeps values with headers (KIP-1271). */
     static final class WithHeaders<K, V> extends TypedSessionStore<K, V, AggregationWithHeaders<V>>
             implements SessionStoreWithHeaders<K, V>, KeepsHeaders {
         private final SessionStoreSpec<K, V> spec;
         private @Nullable Plain<K, V> withoutHeaders;
 
         WithHeaders(SessionStoreSpec<K, V> spec) {
-            super(spec);
+            super(spec, new ValueShape.Aggregation<>());
             this.spec = spec;
         }
 
@@ -277,24 +228,6 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
                 withoutHeaders = face;
             }
             return face;
-        }
-
-        @Override
-        Headers headersWith(AggregationWithHeaders<V> value) {
-            return value.headers();
-        }
-
-        @Override
-        byte @Nullable [] toBytes(
-                StoreSerdes<K, V> serdes, AggregationWithHeaders<V> value, @Nullable Headers headers) {
-            V bare = AggregationWithHeaders.getAggregationOrNull(value);
-            return bare == null ? null : serdes.withHeaders(value.headers(), bare);
-        }
-
-        @Override
-        @Nullable
-        AggregationWithHeaders<V> fromBytes(StoreSerdes<K, V> serdes, byte[] stored) {
-            return serdes.readAggregation(stored);
         }
     }
 }

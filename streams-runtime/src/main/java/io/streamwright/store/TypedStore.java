@@ -9,10 +9,11 @@ import io.streamwright.query.PositionBound;
 import io.streamwright.query.Query;
 import io.streamwright.query.QueryConfig;
 import io.streamwright.query.QueryResult;
-import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.StoreSpec;
 import io.streamwright.store.answer.StoreAnswers;
 import io.streamwright.store.answer.StoreStanding;
 import io.streamwright.store.view.StoreBytes;
+import io.streamwright.topology.StoredRow;
 import java.util.Map;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
@@ -27,29 +28,27 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the values without timestamps
  */
 public abstract class TypedStore<K, V> implements StateStore {
-    private final String name;
+    private final StoreSpec<?> spec;
     /** What it stands on; null before it is opened and after it was closed. */
     private @Nullable Ground<K, V> ground;
-    /** Owns the ground if nobody else does; null in a task. */
-    private @Nullable TaskStores ownStores;
+    /** Null in a task, which opens, commits and closes its stores itself. */
+    private @Nullable Standalone standalone;
 
-    /** For a store of this name. */
-    protected TypedStore(String name) {
-        this.name = name;
+    protected TypedStore(StoreSpec<?> spec) {
+        this.spec = spec;
     }
-
-    /** Returns the serdes that the store was given, or the configured defaults. */
-    protected abstract StoreSerdes<K, V> serdes(String topic, StateStoreContext context);
 
     /** Returns a store like this one that is not open. */
     protected abstract TypedStore<K, V> again();
 
-    /** Returns a builder of a store like this, without a changelog. */
-    protected abstract StoreBuilder<?> unlogged();
+    /** Makes the store usable outside of a task. */
+    final void standAlone(Standalone lifecycle) {
+        standalone = lifecycle;
+    }
 
     /** Opens the store on the bytes of a task. */
     final void open(StoreBytes bytes, String serdeTopic, StateStoreContext context) {
-        ground = new Ground<>(bytes, serdes(serdeTopic, context), context.taskId());
+        ground = new Ground<>(bytes, StoreSerdes.<K, V>of(spec, serdeTopic, context), context.taskId());
         opened(bytes);
     }
 
@@ -91,7 +90,7 @@ public abstract class TypedStore<K, V> implements StateStore {
 
     @Override
     public String name() {
-        return name;
+        return spec.name();
     }
 
     /** Answers with what the store holds now; in a task that includes what its transaction wrote. */
@@ -114,8 +113,8 @@ public abstract class TypedStore<K, V> implements StateStore {
     /** Opens the store by itself, unless it belongs to a task already. */
     @Override
     public void init(StateStoreContext context, StateStore root) {
-        if (ground == null) {
-            ownStores = StandaloneStores.open(this, context);
+        if (ground == null && standalone != null) {
+            open(standalone.open(context), context.applicationId() + "-" + name() + "-changelog", context);
         }
     }
 
@@ -128,20 +127,18 @@ public abstract class TypedStore<K, V> implements StateStore {
     /** Makes what was written the store's committed content if it stands alone; a task commits its stores itself. */
     @Override
     public void commit(Map<TopicPartition, Long> changelogOffsets) {
-        if (ownStores != null) {
-            StandaloneStores.commit(ownStores);
+        if (ground != null && standalone != null) {
+            standalone.commit();
         }
     }
 
     /** Closes a store that stands alone; that of a task is closed by its task. */
     @Override
     public void close() {
-        if (ownStores != null) {
-            TaskStores stores = ownStores;
-            ownStores = null;
+        if (ground != null && standalone != null) {
             ground = null;
-            StandaloneStores.commit(stores);
-            stores.close();
+            standalone.commit();
+            standalone.close();
         }
     }
 
@@ -150,6 +147,23 @@ public abstract class TypedStore<K, V> implements StateStore {
         return ground != null && !ground.bytes.isClosed();
     }
 
-    /** What an open store stands on. Owner: the store. */
-    protected record Ground<K, V>(StoreBytes bytes, StoreSerdes<K, V> serdes, TaskId task) {}
+    /** The life cycle of a store that belongs to no task. */
+    interface Standalone {
+        StoreBytes open(StateStoreContext context);
+
+        void commit();
+
+        void close();
+    }
+
+    /** The entries and serdes of an open store. */
+    protected record Ground<K, V>(StoreBytes bytes, StoreSerdes<K, V> serdes, TaskId task) {
+        Row<K, V> keyRow(K key) {
+            return Row.ofKey(serdes, bytes, key);
+        }
+
+        <S> Row<K, V> row(K key, @Nullable S value, ValueShape<V, S> shape, @Nullable StoredRow<K, V> previous) {
+            return Row.of(serdes, bytes, key, value, shape, previous);
+        }
+    }
 }

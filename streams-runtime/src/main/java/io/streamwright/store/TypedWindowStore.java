@@ -1,15 +1,12 @@
 package io.streamwright.store;
 
-import io.streamwright.DslStoreFormat;
 import io.streamwright.kstream.TimeWindow;
+import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.BuiltInWindowStore;
 import io.streamwright.state.KeepsHeaders;
 import io.streamwright.state.KeyValueIterator;
-import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.StoreLocation;
-import io.streamwright.state.Stores;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.TimestampedWindowStoreWithHeaders;
 import io.streamwright.state.ValueAndTimestamp;
@@ -17,21 +14,18 @@ import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.state.WindowStore;
 import io.streamwright.state.WindowStoreIterator;
 import io.streamwright.state.WindowStoreSpec;
-import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowKey;
 import io.streamwright.store.window.WindowsSpec;
 import java.util.Arrays;
-import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A window store as processors see it.
  *
- * <p>{@link Plain}, {@link Dated} and {@link WithHeaders} say how a value is stored; nothing else differs between kinds of values.
+ * <p>The subclasses only bind a public store interface to its {@link ValueShape}.
  *
  * <p>Owner: the worker that owns the task.
  *
@@ -41,20 +35,14 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements WindowStore<K, S> {
     private final WindowStoreSpec<K, V> spec;
+    private final ValueShape<V, S> shape;
     private final BuiltInWindowStore supplier;
 
-    TypedWindowStore(WindowStoreSpec<K, V> spec) {
-        super(WindowsSpec.of(builtIn(spec)), layout(spec.format()));
+    TypedWindowStore(WindowStoreSpec<K, V> spec, ValueShape<V, S> shape) {
+        super(spec, WindowsSpec.of(builtIn(spec)));
         this.spec = spec;
+        this.shape = shape;
         this.supplier = builtIn(spec);
-    }
-
-    private static ValueLayout layout(DslStoreFormat format) {
-        return switch (format) {
-            case PLAIN -> ValueLayout.PLAIN;
-            case TIMESTAMPED -> ValueLayout.TIMESTAMPED;
-            case HEADERS -> ValueLayout.HEADERS_AND_TIMESTAMP;
-        };
     }
 
     private static BuiltInWindowStore builtIn(WindowStoreSpec<?, ?> spec) {
@@ -63,29 +51,11 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
                         + spec.supplier().getClass().getName() + ": take a supplier of window stores from Stores"));
     }
 
-    /**
-     * Returns the stored bytes of a value; null if that deletes the window.
-     *
-     * @param headers as {@link #headersWith} says; null if the store keeps none
-     */
-    abstract byte @Nullable [] toBytes(StoreSerdes<K, V> serdes, S value, @Nullable Headers headers);
-
-    /** Returns the headers that go with a value; null if the store keeps none. */
-    abstract @Nullable Headers headersWith(S value);
-
-    /** Returns the value of stored bytes; null if the deserializer makes nothing of them. */
-    abstract @Nullable S fromBytes(StoreSerdes<K, V> serdes, byte[] stored);
-
-    @Override
-    protected StoreSerdes<K, V> serdes(String topic, StateStoreContext context) {
-        return StoreSerdes.of(spec.name(), spec.keySerde(), spec.valueSerde(), topic, context);
-    }
-
     /** Returns a store of the kind that is asked for. */
     static <K, V> TypedWindowStore<K, V, ?> of(WindowStoreSpec<K, V> spec) {
         return switch (spec.format()) {
             case PLAIN -> new Plain<>(spec);
-            case TIMESTAMPED -> new Dated<>(spec);
+            case TIMESTAMPED -> new Timestamped<>(spec);
             case HEADERS -> new WithHeaders<>(spec);
         };
     }
@@ -95,17 +65,6 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         return of(spec);
     }
 
-    @Override
-    protected StoreBuilder<?> unlogged() {
-        StoreBuilder<?> builder = switch (spec.format()) {
-            case PLAIN -> Stores.windowStoreBuilder(supplier, spec.keySerde(), spec.valueSerde());
-            case TIMESTAMPED -> Stores.timestampedWindowStoreBuilder(supplier, spec.keySerde(), spec.valueSerde());
-            case HEADERS ->
-                Stores.timestampedWindowStoreWithHeadersBuilder(supplier, spec.keySerde(), spec.valueSerde());
-        };
-        return builder.withLoggingDisabled();
-    }
-
     /**
      * Returns the highest timestamp of a record that came into a window: values that have one do not start with the window. Values
      * without a timestamp are records themselves, and start with their own.
@@ -113,30 +72,39 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     @Override
     public long streamTimeMs() {
         WindowHeader header = header(ground());
-        return spec.format() == DslStoreFormat.PLAIN ? header.observedMs() : header.newestMs();
+        return ground().serdes().layout().hasTimestamp() ? header.newestMs() : header.observedMs();
     }
 
     @Override
     public void put(K key, @Nullable S value, long windowStartTimestamp) {
         Ground<K, V> ground = ground();
         ground.bytes().requireWritable();
-        Headers headers = value == null ? currentHeaders(ground) : headersWith(value);
-        byte[] keyBytes = keyBytes(ground, key, headers);
-        byte[] stored = value == null ? null : toBytes(ground.serdes(), value, headers);
-        // What deletes has the headers of the record in work, whatever its own are.
-        Headers ofDeletion = value == null || stored != null ? headers : currentHeaders(ground);
+        putRow(ground.row(key, value, shape, null), windowStartTimestamp);
+    }
+
+    @Override
+    byte[] windowKey(byte[] key, Window window) {
+        return WindowKey.of(key, window.start(), 0);
+    }
+
+    @Override
+    void putRow(Row<K, V> row, Window window) {
+        putRow(row, window.start());
+    }
+
+    private void putRow(Row<K, V> row, long windowStartTimestamp) {
+        Ground<K, V> ground = ground();
         if (windowStartTimestamp < 0) {
             throw new IllegalArgumentException(
                     "store " + name() + ": a window cannot start before the epoch: " + windowStartTimestamp);
         }
         WindowHeader header = header(ground);
-        if (supplier.retainDuplicates() && stored == null) {
+        if (supplier.retainDuplicates() && !row.exists()) {
             takeNumber(ground, header);
             return;
         }
         int sequence = supplier.retainDuplicates() ? header.nextSequence() : 0;
-        boolean isTaken =
-                put(ground, header, WindowKey.of(keyBytes, windowStartTimestamp, sequence), stored, ofDeletion);
+        boolean isTaken = put(ground, header, WindowKey.of(row.keyBytes().get(), windowStartTimestamp, sequence), row);
         if (!isTaken && supplier.retainDuplicates()) {
             takeNumber(ground, header);
         }
@@ -154,7 +122,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     public @Nullable S fetch(K key, long time) {
         Ground<K, V> ground = ground();
         byte[] stored = find(ground, WindowKey.of(keyBytes(ground, key), time, 0));
-        return stored == null ? null : fromBytes(ground.serdes(), stored);
+        return ground.serdes().read(stored, shape);
     }
 
     @Override
@@ -176,7 +144,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
                 open(ground, layout().rangesOf(keyBytes, times.fromMs(), times.toMs()), forward),
                 stored -> times.contain(layout().timeOf(stored)) && Arrays.equals(layout().keyOf(stored), keyBytes),
                 (stored, value) -> layout().timeOf(stored),
-                stored -> fromBytes(ground.serdes(), stored));
+                stored -> ground.serdes().read(stored, shape));
     }
 
     @Override
@@ -220,7 +188,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
                 open(ground, layout().ranges(keys.first(), keys.last(), times.fromMs(), times.toMs()), forward),
                 stored -> times.contain(layout().timeOf(stored)) && keys.contain(layout().keyOf(stored)),
                 (stored, value) -> windowed(ground, stored, value),
-                stored -> fromBytes(ground.serdes(), stored));
+                stored -> ground.serdes().read(stored, shape));
     }
 
     private Windowed<K> windowed(Ground<K, V> ground, Bytes stored, byte[] value) {
@@ -233,70 +201,30 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         return supplier.location() == StoreLocation.PERSISTENT;
     }
 
-    /** Keeps values as they are. Owner: as above. */
+    /** Keeps values as they are. */
     static final class Plain<K, V> extends TypedWindowStore<K, V, V> {
         Plain(WindowStoreSpec<K, V> spec) {
-            super(spec);
-        }
-
-        @Override
-        @Nullable
-        Headers headersWith(V value) {
-            return null;
-        }
-
-        @Override
-        byte @Nullable [] toBytes(StoreSerdes<K, V> serdes, V value, @Nullable Headers headers) {
-            return serdes.value(value);
-        }
-
-        @Override
-        @Nullable
-        V fromBytes(StoreSerdes<K, V> serdes, byte[] stored) {
-            return serdes.readValue(stored);
+            super(spec, new ValueShape.Bare<>());
         }
     }
 
-    /** Keeps values with timestamps, or shows those of a store with headers. Owner: as above. */
-    static final class Dated<K, V> extends TypedWindowStore<K, V, ValueAndTimestamp<V>>
+    /** Keeps values with timestamps, or shows those of a store with headers. */
+    static final class Timestamped<K, V> extends TypedWindowStore<K, V, ValueAndTimestamp<V>>
             implements TimestampedWindowStore<K, V> {
-        /** Whether it is what a store with headers shows without them. */
-        private final boolean beside;
 
-        Dated(WindowStoreSpec<K, V> spec) {
-            super(spec);
-            beside = spec.format() == DslStoreFormat.HEADERS;
-        }
-
-        @Override
-        @Nullable
-        Headers headersWith(ValueAndTimestamp<V> pair) {
-            return beside ? new RecordHeaders() : null;
-        }
-
-        @Override
-        byte @Nullable [] toBytes(StoreSerdes<K, V> serdes, ValueAndTimestamp<V> pair, @Nullable Headers headers) {
-            V value = ValueAndTimestamp.getValueOrNull(pair);
-            return headers == null || value == null
-                    ? serdes.pair(pair)
-                    : serdes.withHeaders(headers, value, pair.timestamp());
-        }
-
-        @Override
-        @Nullable
-        ValueAndTimestamp<V> fromBytes(StoreSerdes<K, V> serdes, byte[] stored) {
-            return beside ? serdes.readPairWithoutHeaders(stored) : serdes.readPair(stored);
+        Timestamped(WindowStoreSpec<K, V> spec) {
+            super(spec, new ValueShape.Timestamped<>());
         }
     }
 
-    /** Keeps values with timestamps and headers (KIP-1271). Owner: as above. */
+    /** Keeps values with timestamps and headers (KIP-1271). */
     static final class WithHeaders<K, V> extends TypedWindowStore<K, V, ValueTimestampHeaders<V>>
             implements TimestampedWindowStoreWithHeaders<K, V>, KeepsHeaders {
         private final WindowStoreSpec<K, V> spec;
-        private @Nullable Dated<K, V> withoutHeaders;
+        private @Nullable Timestamped<K, V> withoutHeaders;
 
         WithHeaders(WindowStoreSpec<K, V> spec) {
-            super(spec);
+            super(spec, new ValueShape.WithHeaders<>());
             this.spec = spec;
         }
 
@@ -308,29 +236,12 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
 
         @Override
         public TimestampedWindowStore<K, V> withoutHeaders() {
-            Dated<K, V> face = withoutHeaders;
+            Timestamped<K, V> face = withoutHeaders;
             if (face == null) {
-                face = onSameGround(new Dated<>(spec));
+                face = onSameGround(new Timestamped<>(spec));
                 withoutHeaders = face;
             }
             return face;
-        }
-
-        @Override
-        Headers headersWith(ValueTimestampHeaders<V> value) {
-            return value.headers();
-        }
-
-        @Override
-        byte @Nullable [] toBytes(StoreSerdes<K, V> serdes, ValueTimestampHeaders<V> value, @Nullable Headers headers) {
-            V bare = ValueTimestampHeaders.getValueOrNull(value);
-            return bare == null ? null : serdes.withHeaders(value.headers(), bare, value.timestamp());
-        }
-
-        @Override
-        @Nullable
-        ValueTimestampHeaders<V> fromBytes(StoreSerdes<K, V> serdes, byte[] stored) {
-            return serdes.readWithHeaders(stored);
         }
     }
 }

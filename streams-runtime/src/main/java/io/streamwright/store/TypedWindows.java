@@ -1,22 +1,23 @@
 package io.streamwright.store;
 
+import io.streamwright.kstream.Window;
+import io.streamwright.kstream.Windowed;
 import io.streamwright.log.LogRecord;
-import io.streamwright.store.committed.HeaderBytes;
+import io.streamwright.state.StoreSpec;
+import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.store.committed.KeyRange;
-import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
+import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.StreamTimeKeeper;
+import io.streamwright.topology.TableStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,23 +31,46 @@ import org.slf4j.LoggerFactory;
  * @param <K> the keys
  * @param <V> the values without timestamps
  */
-abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTimeKeeper {
+abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTimeKeeper, TableStore<Windowed<K>, V> {
     private static final Logger LOG = LoggerFactory.getLogger(TypedWindows.class);
 
     private final WindowsSpec spec;
-    private final ValueLayout valueLayout;
+
     /** Known when the store is open. */
     private @Nullable WindowLayout layout;
 
-    TypedWindows(WindowsSpec spec, ValueLayout valueLayout) {
-        super(spec.store());
+    TypedWindows(StoreSpec<?> store, WindowsSpec spec) {
+        super(store);
         this.spec = spec;
-        this.valueLayout = valueLayout;
     }
 
     @Override
     protected void opened(StoreBytes bytes) {
         layout = WindowKeys.in(bytes, spec).layout();
+    }
+
+    /** Returns the changelog key of a serialized key in a window. */
+    abstract byte[] windowKey(byte[] key, Window window);
+
+    /** Writes a row into a window. */
+    abstract void putRow(Row<K, V> row, Window window);
+
+    @Override
+    public StoredRow<Windowed<K>, V> row(Windowed<K> key) {
+        Ground<K, V> ground = ground();
+        Row<K, V> row = ground.keyRow(key.key());
+        byte[] windowKey = windowKey(row.keyBytes().get(), key.window());
+        return new Row.InWindow<>(row.holding(find(ground, windowKey)), key.window(), windowKey);
+    }
+
+    @Override
+    public StoredRow<Windowed<K>, V> write(
+            Windowed<K> key, @Nullable V value, long timestamp, @Nullable StoredRow<Windowed<K>, V> previous) {
+        Row<K, V> earlier = previous instanceof Row.InWindow<K, V> known ? known.row() : null;
+        Row<K, V> row = ground().row(
+                        key.key(), ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), earlier);
+        putRow(row, key.window());
+        return new Row.InWindow<>(row, key.window(), windowKey(row.keyBytes().get(), key.window()));
     }
 
     final WindowLayout layout() {
@@ -60,18 +84,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
 
     /** Returns the bytes of a key that is looked for. */
     final byte[] keyBytes(Ground<K, V> ground, K key) {
-        return keyBytes(ground, key, currentHeaders(ground));
-    }
-
-    /** Returns a copy of the headers of the record in work; null if the store keeps none. */
-    final @Nullable Headers currentHeaders(Ground<K, V> ground) {
-        return valueLayout.hasHeaders() ? ground.bytes().currentHeaders() : null;
-    }
-
-    static <K, V> byte[] keyBytes(Ground<K, V> ground, K key, @Nullable Headers headers) {
-        return ground.serdes()
-                .key(Objects.requireNonNull(key, "key cannot be null"), headers)
-                .get();
+        return ground.keyRow(key).keyBytes().get();
     }
 
     final byte @Nullable [] optionalKeyBytes(Ground<K, V> ground, @Nullable K key) {
@@ -83,15 +96,8 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
      *
      * @param header as it is before
      * @param windowKey as the changelog has it
-     * @param stored null deletes
-     * @param ofDeletion the headers that go with a deletion; null if the store keeps none
      */
-    final boolean put(
-            Ground<K, V> ground,
-            WindowHeader header,
-            byte[] windowKey,
-            byte @Nullable [] stored,
-            @Nullable Headers ofDeletion) {
+    final boolean put(Ground<K, V> ground, WindowHeader header, byte[] windowKey, Row<K, V> row) {
         long timeMs = spec.form().timeOf(windowKey);
         if (timeMs < layout().firstLiveMs(header)) {
             LOG.debug(
@@ -103,9 +109,9 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
             return false;
         }
         StoreBytes bytes = ground.bytes();
-        Header[] headers = ofDeletion == null ? LogRecord.NO_HEADERS : ofDeletion.toArray();
-        layout().forEachPlace(windowKey, place -> bytes.put(place, stored, headers));
-        long changedMs = valueLayout.changelogTimestamp(stored, bytes.currentTimestamp());
+
+        layout().forEachPlace(windowKey, place -> bytes.put(place, row.stored(), row.headersOfDeletion()));
+        long changedMs = ground.serdes().layout().timestamp(row.stored(), bytes.currentTimestamp());
         WindowHeader after = header.after(timeMs, changedMs, spec.form().sequenceOf(windowKey));
         if (!after.equals(header)) {
             bytes.put(WindowHeader.KEY, after.toBytes());
@@ -137,8 +143,8 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
     }
 
     final K readKey(Ground<K, V> ground, Bytes stored, byte[] value) {
-        Headers headers = valueLayout.hasHeaders() ? new RecordHeaders(HeaderBytes.of(value)) : null;
-        return ground.serdes().readKey(Bytes.wrap(layout().keyOf(stored)), headers);
+
+        return ground.serdes().readKey(Bytes.wrap(layout().keyOf(stored)), value, LogRecord.NO_HEADERS);
     }
 
     /** Times of windows, both ends inside. Immutable. */

@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.stream.Stream;
 
 /** Dependencies between packages go one way. */
@@ -61,6 +63,23 @@ final class ArrowsTest {
     @ArchTest
     static final ArchRule partsOfTheDsl_haveNoCycle =
             slices().matching("io.streamwright.dsl.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule classesOfTheStores_haveNoCycle = slices().assignedFrom(new SliceAssignment() {
+                @Override
+                public SliceIdentifier getIdentifierOf(JavaClass type) {
+                    return type.getPackageName().matches("io\\.streamwright\\.store(\\.(memory|records|versioned))?")
+                            ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+                            : SliceIdentifier.ignore();
+                }
+
+                @Override
+                public String getDescription() {
+                    return "top-level classes of the stores";
+                }
+            })
+            .should()
+            .beFreeOfCycles();
 
     private static Stream<String> forbiddenArrows(JavaClass type) {
         if (PackageMap.rowOf(type.getPackageName()).isEmpty()) {

@@ -9,6 +9,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.StoredRow;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,11 +70,12 @@ public final class AggregateStream<K, V, A> extends ContextualProcessor<@Nullabl
             return;
         }
         StoredTable<K, A> aggregates = Objects.requireNonNull(table, "store of an aggregation");
-        ValueAndTimestamp<A> row = aggregates.row(key);
+        StoredRow<K, A> stored = aggregates.row(key);
+        ValueAndTimestamp<A> row = stored.read();
         A before = ValueAndTimestamp.getValueOrNull(row);
         A after = adding.apply(key, value, before);
         long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
-        aggregates.update(record.withKey(key), new Change<>(after, before), timestamp);
+        aggregates.update(record.withKey(key), after, timestamp, stored);
     }
 
     @Override

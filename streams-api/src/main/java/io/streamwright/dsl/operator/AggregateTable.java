@@ -10,6 +10,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.StoredRow;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -68,12 +69,13 @@ public final class AggregateTable<K, V, A> extends ContextualProcessor<K, Change
             throw new StreamsException("an update without a key cannot be aggregated in store "
                     + role.store().get() + ": a table operator upstream forwarded it");
         }
-        ValueAndTimestamp<A> row = aggregates.row(key);
+        StoredRow<K, A> stored = aggregates.row(key);
+        ValueAndTimestamp<A> row = stored.read();
         A before = ValueAndTimestamp.getValueOrNull(row);
         A remaining = apply(subtracting, key, record.value().oldValue(), before);
         A after = apply(adding, key, record.value().newValue(), remaining);
         long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
-        aggregates.update(record, new Change<>(after, before), timestamp);
+        aggregates.update(record, after, timestamp, stored);
     }
 
     private static <K, V, A> @Nullable A apply(

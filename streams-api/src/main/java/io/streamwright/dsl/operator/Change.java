@@ -16,9 +16,4 @@ public record Change<V>(@Nullable V newValue, @Nullable V oldValue, boolean late
     public Change(@Nullable V newValue, @Nullable V oldValue) {
         this(newValue, oldValue, true);
     }
-
-    /** Returns the same without the old value. */
-    Change<V> withoutOld() {
-        return new Change<>(newValue, null, latest);
-    }
 }

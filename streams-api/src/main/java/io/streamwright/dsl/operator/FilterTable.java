@@ -47,27 +47,21 @@ public final class FilterTable<K, V> extends ContextualProcessor<K, Change<V>, K
     public void process(Record<K, Change<V>> record) {
         K key = record.key();
         V newValue = kept(key, record.value().newValue());
-        V oldValue = oldValue(key, record.value());
-        if (!role.ofVersions() && role.sendsOldValues() && newValue == null && oldValue == null) {
-            return;
-        }
-        Change<V> change = new Change<>(newValue, oldValue, record.value().latest());
+        boolean needsOldRow = newValue == null && !role.ofVersions() && role.sendsOldValues();
         if (table == null) {
-            context().forward(record.withValue(change));
-        } else {
-            table.update(record, change, record.timestamp());
+            V oldValue = role.sendsOldValues() ? kept(key, record.value().oldValue()) : null;
+            if (!needsOldRow || oldValue != null) {
+                context()
+                        .forward(record.withValue(
+                                new Change<>(newValue, oldValue, record.value().latest())));
+            }
+        } else if (!needsOldRow || table.row(key).exists()) {
+            table.update(record, newValue);
         }
     }
 
     private @Nullable V kept(K key, @Nullable V value) {
         return value != null && predicate.test(key, value) == accepted ? value : null;
-    }
-
-    private @Nullable V oldValue(K key, Change<V> change) {
-        if (table != null) {
-            return table.usesOldValue() ? table.value(key) : null;
-        }
-        return role.sendsOldValues() ? kept(key, change.oldValue()) : null;
     }
 
     @Override

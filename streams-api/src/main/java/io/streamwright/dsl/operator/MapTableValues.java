@@ -44,24 +44,19 @@ public final class MapTableValues<K, V, VOut> extends ContextualProcessor<K, Cha
     public void process(Record<K, Change<V>> record) {
         K key = record.key();
         VOut newValue = mapped(key, record.value().newValue());
-        Change<VOut> change = new Change<>(
-                newValue, oldValue(key, record.value()), record.value().latest());
+
         if (table == null) {
-            context().forward(record.withValue(change));
+            VOut oldValue = role.sendsOldValues() ? mapped(key, record.value().oldValue()) : null;
+            context()
+                    .forward(record.withValue(
+                            new Change<>(newValue, oldValue, record.value().latest())));
         } else {
-            table.update(record.withValue(change), change, record.timestamp());
+            table.update(record, newValue);
         }
     }
 
     private @Nullable VOut mapped(K key, @Nullable V value) {
         return value == null ? null : mapper.apply(key, value);
-    }
-
-    private @Nullable VOut oldValue(K key, Change<V> change) {
-        if (table != null) {
-            return table.usesOldValue() ? table.value(key) : null;
-        }
-        return role.sendsOldValues() ? mapped(key, change.oldValue()) : null;
     }
 
     @Override

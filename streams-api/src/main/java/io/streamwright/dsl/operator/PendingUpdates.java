@@ -1,22 +1,26 @@
 package io.streamwright.dsl.operator;
 
+import io.streamwright.errors.StreamsException;
+import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
-import io.streamwright.state.ValueAndTimestamp;
-import java.util.Arrays;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import io.streamwright.topology.StoredRow;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The updates of a table's rows that wait for the commit: one for each key, from the value at the transaction's begin to the newest.
+ * The updates of a table that wait for the commit: one per serialized key, from the row last forwarded to the newest.
  *
- * <p>They leave in the order of their last writes. A row that did not exist at the begin and does not exist at the end is no update.
- * Keys that are arrays are told apart by content.
+ * <p>They are kept serialized, because user code may change or reuse its objects meanwhile. They are forwarded in the
+ * order of their last writes. A row that neither existed before nor exists now is no update.
  *
  * <p>Owner: the worker of its task.
  *
@@ -26,95 +30,139 @@ import org.jspecify.annotations.Nullable;
 final class PendingUpdates<K, V> {
     private final ProcessorContext<K, Change<V>> context;
     private final boolean sendsOldValues;
+    private final Map<Object, Pending<K, V>> byKey = new HashMap<>();
 
-    /** By key, in the order of the last writes. */
-    private Map<Object, Waiting<K, V>> updates = new LinkedHashMap<>();
+    /** The ends of a list in the order of last writes. A map in access order would also be reordered by look-ups. */
+    private @Nullable Pending<K, V> oldest;
 
-    /** Those that are being passed on, but were not yet. */
-    private Map<Object, Waiting<K, V>> leaving = new LinkedHashMap<>();
+    private @Nullable Pending<K, V> newest;
 
     PendingUpdates(ProcessorContext<K, Change<V>> context, boolean sendsOldValues) {
         this.context = context;
         this.sendsOldValues = sendsOldValues;
     }
 
-    /** Takes an update of a table whose rows nobody looks up. */
-    void add(Record<K, Change<V>> update) {
-        add(update, null);
+    /** Adds an update, which must have the row before it. */
+    void add(Record<K, ?> cause, RowUpdate<K, V> update) {
+        Object id = update.after().id();
+        Pending<K, V> pending = byKey.get(id);
+        if (pending == null) {
+            pending = new Pending<>(id, Objects.requireNonNull(update.before()));
+            byKey.put(id, pending);
+        } else {
+            unlink(pending);
+        }
+        pending.after = update.after();
+        pending.window = cause.key() instanceof Windowed<?> windowed ? windowed.window() : null;
+        // A deletion has no row to take its time from.
+        pending.timestamp = update.after().exists() ? update.timestamp() : cause.timestamp();
+        pending.headers = copy(cause.headers());
+        pending.origin = context.recordMetadata().orElse(null);
+        link(pending);
+    }
+
+    private static @Nullable Headers copy(Headers headers) {
+        Header[] originals = headers.toArray();
+        if (originals.length == 0) {
+            return null;
+        }
+        Headers copy = new RecordHeaders();
+        for (Header header : originals) {
+            byte[] value = header.value();
+            copy.add(header.key(), value == null ? null : value.clone());
+        }
+        return copy;
+    }
+
+    /** Returns the row that downstream operators know, given the one in the store. */
+    StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
+        Pending<K, V> pending = byKey.get(current.id());
+        return pending == null ? current : pending.before;
     }
 
     /**
-     * Takes an update with the value before it; for a key that waits already, the older old value stays.
+     * Forwards the waiting updates. Updates that this causes wait for the next call.
      *
-     * @param update the row's new and old value
-     * @param passedOn the row as it was passed on last, for {@link #passedOn}; left aside for a key that waits already
+     * @throws StreamsException if a row cannot be deserialized. The other rows are forwarded first, because a handler may
+     *     let the transaction commit
      */
-    void add(Record<K, Change<V>> update, @Nullable ValueAndTimestamp<V> passedOn) {
-        Object identity = identityOf(update.key());
-        Waiting<K, V> earlier = updates.remove(identity);
-        if (earlier == null) {
-            updates.put(identity, new Waiting<>(update, passedOn, context.recordMetadata()));
-        } else {
-            V oldest = earlier.update().value().oldValue();
-            Change<V> change = new Change<>(update.value().newValue(), oldest);
-            updates.put(
-                    identity, new Waiting<>(update.withValue(change), earlier.passedOn(), context.recordMetadata()));
-        }
-    }
-
-    /** Returns whether an update of a key waits. */
-    boolean holds(K key) {
-        Object identity = identityOf(key);
-        return leaving.containsKey(identity) || updates.containsKey(identity);
-    }
-
-    /** Returns the row of a key that waits, as it was passed on last; null if there was none. */
-    @Nullable
-    ValueAndTimestamp<V> passedOn(K key) {
-        Object identity = identityOf(key);
-        Waiting<K, V> waiting = leaving.getOrDefault(identity, updates.get(identity));
-        return waiting == null ? null : waiting.passedOn();
-    }
-
-    /** Forwards what waits; what comes in meanwhile waits for the next call. */
     void emit() {
-        leaving = updates;
-        updates = new LinkedHashMap<>();
-        Iterator<Waiting<K, V>> due = leaving.values().iterator();
-        while (due.hasNext()) {
-            Waiting<K, V> waiting = due.next();
-            due.remove(); // those that it is forwarded to know it
-            Record<K, Change<V>> update = waiting.update();
-            Change<V> change = update.value();
-            if (change.newValue() != null || change.oldValue() != null) {
-                Record<K, Change<V>> sent =
-                        sendsOldValues ? update : update.withValue(new Change<>(change.newValue(), null));
-                Origins.forward(context, sent, waiting.origin());
+        StreamsException unreadable = null;
+        for (int due = byKey.size(); due > 0; due--) {
+            Pending<K, V> pending = Objects.requireNonNull(oldest);
+            // Removed first: a join that receives the update must look up the new row.
+            unlink(pending);
+            byKey.remove(pending.id);
+            if (!pending.after.exists() && !pending.before.exists()) {
+                continue;
             }
+            Record<K, Change<V>> update;
+            try {
+                Change<V> change = new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null);
+                update = new Record<>(pending.key(), change, pending.timestamp, pending.headers);
+            } catch (StreamsException e) {
+                if (unreadable == null) {
+                    unreadable = e;
+                } else {
+                    unreadable.addSuppressed(e);
+                }
+                continue;
+            }
+            Origins.forward(context, update, Optional.ofNullable(pending.origin));
+        }
+        if (unreadable != null) {
+            throw unreadable;
         }
     }
 
-    private static Object identityOf(Object key) {
-        if (key instanceof Windowed<?> windowed && windowed.key() != null) {
-            return new Windowed<>(identityOf(windowed.key()), windowed.window());
+    private void link(Pending<K, V> pending) {
+        pending.older = newest;
+        if (newest == null) {
+            oldest = pending;
+        } else {
+            newest.newer = pending;
         }
-        return key.getClass().isArray() ? new ArrayKey(new Object[] {key}) : key;
+        newest = pending;
     }
 
-    /** An update, the row that it will replace for those who get it, and where its cause came from. Immutable. */
-    private record Waiting<K, V>(
-            Record<K, Change<V>> update, @Nullable ValueAndTimestamp<V> passedOn, Optional<RecordMetadata> origin) {}
+    private void unlink(Pending<K, V> pending) {
+        if (pending.older == null) {
+            oldest = pending.newer;
+        } else {
+            pending.older.newer = pending.newer;
+        }
+        if (pending.newer == null) {
+            newest = pending.older;
+        } else {
+            pending.newer.older = pending.older;
+        }
+        // A dead entry in the old generation would otherwise keep all younger ones alive.
+        pending.newer = null;
+    }
 
-    /** An array as a key, inside an array of its own so that any element type will do. Immutable. */
-    private record ArrayKey(Object[] boxed) {
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof ArrayKey that && Arrays.deepEquals(boxed, that.boxed);
+    private static final class Pending<K, V> {
+        private final Object id;
+        private final StoredRow<K, V> before;
+        private StoredRow<K, V> after;
+        /** The key's window, if it has one: a serialized key does not hold the window's end. */
+        private @Nullable Window window;
+
+        private long timestamp;
+        private @Nullable Headers headers;
+        private @Nullable RecordMetadata origin;
+        private @Nullable Pending<K, V> older;
+        private @Nullable Pending<K, V> newer;
+
+        Pending(Object id, StoredRow<K, V> before) {
+            this.id = id;
+            this.before = before;
+            this.after = before;
         }
 
-        @Override
-        public int hashCode() {
-            return Arrays.deepHashCode(boxed);
+        @SuppressWarnings("unchecked") // only a Windowed key has a window
+        K key() {
+            K key = (after.exists() ? after : before).key();
+            return window == null ? key : (K) new Windowed<>(((Windowed<?>) key).key(), window);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.streamwright.dsl.operator;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.state.KeepsHeaders;
+import io.streamwright.topology.TableStore;
 
 /** Where operators find the rows of a table. Thread-safe: holds nothing. */
 public final class RowsOf {
@@ -19,5 +20,11 @@ public final class RowsOf {
     public static <S extends StateStore> S table(ProcessingContext context, String store) {
         StateStore kept = context.getStateStore(store);
         return (S) (kept instanceof KeepsHeaders keeping ? keeping.withoutHeaders() : kept);
+    }
+
+    /** Returns the serialized rows of a table's store. */
+    @SuppressWarnings("unchecked") // the store was built for this table
+    public static <K, V> TableStore<K, V> serialized(StateStore store) {
+        return (TableStore<K, V>) store;
     }
 }

@@ -52,7 +52,7 @@ public final class SourceTable<K, V> extends ContextualProcessor<@Nullable K, @N
             context().forward(keyed.withValue(new Change<>(record.value(), null)));
             return;
         }
-        ValueAndTimestamp<V> row = table.row(key);
+        ValueAndTimestamp<V> row = logger.isDebugEnabled() ? table.row(key).read() : null;
         if (row != null && record.timestamp() < row.timestamp()) {
             logger.debug(
                     "task={} store={} update out of order: row timestamp={} record timestamp={} origin={}",
@@ -62,7 +62,7 @@ public final class SourceTable<K, V> extends ContextualProcessor<@Nullable K, @N
                     record.timestamp(),
                     context().recordMetadata());
         }
-        table.update(keyed, new Change<>(record.value(), ValueAndTimestamp.getValueOrNull(row)), record.timestamp());
+        table.update(keyed, record.value());
     }
 
     @Override

@@ -1,18 +1,16 @@
 package io.streamwright.dsl.operator;
 
-import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
-import io.streamwright.state.SessionStore;
-import io.streamwright.state.TimestampedKeyValueStore;
-import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
 import io.streamwright.topology.RowsByTime;
+import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableStore;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +31,7 @@ public final class StoredTable<K, V> {
 
     private final ProcessorContext<K, Change<V>> context;
     private final StateStore store;
+    private final TableStore<K, V> rows;
     private final TableUpdates<K, V> updates;
     /** Null if rows stay until they are deleted. */
     private final @Nullable RowLife<K> life;
@@ -44,6 +43,7 @@ public final class StoredTable<K, V> {
             @Nullable RowLife<K> life) {
         this.context = context;
         this.store = store;
+        this.rows = RowsOf.serialized(store);
         this.updates = updates;
         this.life = life;
     }
@@ -85,36 +85,13 @@ public final class StoredTable<K, V> {
      */
     public static <K, V> @Nullable ValueAndTimestamp<V> passedOn(StateStore store, HeldBack heldBack, K key) {
         PendingUpdates<K, V> updates = heldBack.of(store);
-        return updates != null && updates.holds(key) ? updates.passedOn(key) : newest(store, key);
+        StoredRow<K, V> current = RowsOf.<K, V>serialized(store).row(key);
+        return (updates == null ? current : updates.lastForwarded(current)).read();
     }
 
-    /**
-     * Returns a row as it was written last.
-     *
-     * @param store keeps the table, by key, or by key and window or session
-     * @param key the row's key
-     * @return null if there is no such row
-     */
-    @SuppressWarnings("unchecked") // store and key are of one table
+    /** Returns the row that was written last for a key; null if there is none. */
     public static <K, V> @Nullable ValueAndTimestamp<V> newest(StateStore store, K key) {
-        if (store instanceof TimestampedWindowStore<?, ?> windows) {
-            Windowed<Object> windowed = (Windowed<Object>) key;
-            return ((TimestampedWindowStore<Object, V>) windows)
-                    .fetch(windowed.key(), windowed.window().start());
-        }
-        if (store instanceof SessionStore<?, ?> sessions) {
-            Windowed<Object> session = (Windowed<Object>) key;
-            V value = ((SessionStore<Object, V>) sessions)
-                    .fetchSession(
-                            session.key(),
-                            session.window().start(),
-                            session.window().end());
-            return ValueAndTimestamp.make(value, session.window().end());
-        }
-        if (store instanceof VersionedKeyValueStore<?, ?>) {
-            return row(((VersionedKeyValueStore<K, V>) store).get(key));
-        }
-        return ((TimestampedKeyValueStore<K, V>) store).get(key);
+        return RowsOf.<K, V>serialized(store).row(key).read();
     }
 
     private static <V> @Nullable ValueAndTimestamp<V> row(@Nullable VersionedRecord<V> version) {
@@ -151,53 +128,35 @@ public final class StoredTable<K, V> {
         return row == null || RowLife.isOver(row.timestamp(), context, timeToLiveMs) ? null : row;
     }
 
-    /** Returns the row of a key; null if there is none. */
-    @Nullable
-    ValueAndTimestamp<V> row(K key) {
+    /** Returns the current row of a key. */
+    StoredRow<K, V> row(K key) {
         deleteWhatIsOver();
-        return newest(store, key);
+        return rows.row(key);
     }
 
-    /** Returns the value of a key's row; null if there is none. */
-    public @Nullable V value(K key) {
-        return ValueAndTimestamp.getValueOrNull(row(key));
-    }
-
-    /** Returns whether {@link #update} makes use of the old value. */
-    public boolean usesOldValue() {
-        return updates.usesOldValue();
+    /** Sets or deletes the row of a record's key at the record's time, and forwards the update. */
+    public void update(Record<K, ?> cause, @Nullable V value) {
+        deleteWhatIsOver();
+        update(cause, value, cause.timestamp(), updates.usesOldValue() ? rows.row(cause.key()) : null);
     }
 
     /**
-     * Sets or deletes a row, and has the update passed on. If the table is versioned, the update may make an older version, which the
-     * followers are told; one that comes too late is left aside. If rows have a time to live, an update that sets a row that is over is dropped.
+     * Sets or deletes a row, and forwards the update. An update is dropped if it is older than a versioned table's history,
+     * or sets a row whose time to live is over.
      *
-     * @param cause the record that brought the update, with the row's key
-     * @param change the new value, and the row's value before this call; the latter may be null if {@link #usesOldValue} says no
-     * @param timestamp the row's time, from {@code cause} and the row before
+     * @param cause the record that caused the update, with the row's key
+     * @param timestamp the row's time
+     * @param before the result of {@link #row}
      */
-    public void update(Record<K, ?> cause, Change<V> change, long timestamp) {
-        deleteWhatIsOver();
-        if (life != null && change.newValue() != null && life.isOver(timestamp)) {
+    void update(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before) {
+        if (life != null && value != null && life.isOver(timestamp)) {
             DroppedRecords.report(logger, context, life.lateness(store.name(), timestamp));
             return;
         }
-        // Only the first update of a transaction replaces a row that was passed on.
-        ValueAndTimestamp<V> before = updates.isFirstOf(cause.key()) ? row(cause.key()) : null;
-        long validTo = put(cause.key(), change.newValue(), timestamp);
-        if (validTo != VersionedKeyValueStore.PUT_RETURN_CODE_NOT_PUT) {
-            boolean latest = validTo == VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
-            updates.send(cause, new Change<>(change.newValue(), change.oldValue(), latest), timestamp, before);
+        RowUpdate<K, V> update = RowUpdate.write(rows, cause.key(), value, timestamp, before);
+        if (update.after().validToMs() != VersionedKeyValueStore.PUT_RETURN_CODE_NOT_PUT) {
+            updates.send(cause, update);
         }
-    }
-
-    @SuppressWarnings("unchecked") // the store is of this table
-    private long put(K key, @Nullable V value, long timestamp) {
-        if (store instanceof VersionedKeyValueStore<?, ?>) {
-            return ((VersionedKeyValueStore<K, V>) store).put(key, value, timestamp);
-        }
-        ((TimestampedKeyValueStore<K, V>) store).put(key, ValueAndTimestamp.make(value, timestamp));
-        return VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
     }
 
     private void deleteWhatIsOver() {
@@ -205,16 +164,11 @@ public final class StoredTable<K, V> {
             return;
         }
         for (K key : life.over()) {
-            ValueAndTimestamp<V> row = newest(store, key);
+            StoredRow<K, V> before = rows.row(key);
+            ValueAndTimestamp<V> row = before.read();
             if (row != null) {
                 long endMs = life.endOf(row.timestamp());
-                ValueAndTimestamp<V> passedOn = updates.isFirstOf(key) ? row : null;
-                put(key, null, endMs);
-                updates.send(
-                        new Record<K, @Nullable Object>(key, null, endMs),
-                        new Change<>(null, row.value()),
-                        endMs,
-                        passedOn);
+                update(new Record<K, @Nullable Object>(key, null, endMs), null, endMs, before);
             }
         }
     }

@@ -4,9 +4,9 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
-import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.state.VersionedKeyValueStore;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /**
  * Passes on the updates of a kept table: at once, or one for each row with the commit, or to the operator that does this for several.
@@ -32,7 +32,7 @@ public abstract sealed class TableUpdates<K, V> {
                         : new Each<>(context, role.sendsOldValues());
             case HANDED_OVER ->
                 new ToOther<>(
-                        (ProcessorContext<K, HandedOver<V>>) (ProcessorContext<K, ?>) context,
+                        (ProcessorContext<K, HandedOver<K, V>>) (ProcessorContext<K, ?>) context,
                         RowsOf.table(context, role.store().orElseThrow()));
         };
     }
@@ -50,25 +50,15 @@ public abstract sealed class TableUpdates<K, V> {
     /** Has joins find what is held back of the table in a store. */
     public void enter(HeldBack heldBack, StateStore store) {}
 
-    /**
-     * Returns whether {@link #send} makes use of the row before an update of the key: it may be the first that is held back, so that the
-     * row before is the one passed on, which joins look up.
-     */
-    public abstract boolean isFirstOf(K key);
-
     /** Returns whether {@link #send} makes use of the old value. */
     abstract boolean usesOldValue();
 
     /**
-     * Has an update passed on.
+     * Forwards an update, now or later.
      *
-     * @param cause the record that brought the update, with the row's key
-     * @param change the new value, and the row's value before
-     * @param timestamp the row's time, from {@code cause} and the row before
-     * @param passedOn the row before, if {@link #isFirstOf} asks for it; else left aside
+     * @param cause the record that caused the update, with the row's key
      */
-    public abstract void send(
-            Record<K, ?> cause, Change<V> change, long timestamp, @Nullable ValueAndTimestamp<V> passedOn);
+    public abstract void send(Record<K, ?> cause, RowUpdate<K, V> update);
 
     /** Passes on what waits for the commit. */
     public void emitPending() {}
@@ -83,26 +73,22 @@ public abstract sealed class TableUpdates<K, V> {
         }
 
         @Override
-        public boolean isFirstOf(K key) {
-            return false;
-        }
-
-        @Override
         boolean usesOldValue() {
             return sendsOldValues;
         }
 
         @Override
-        public void send(
-                Record<K, ?> cause, Change<V> change, long timestamp, @Nullable ValueAndTimestamp<V> passedOn) {
-            Change<V> sent = sendsOldValues ? change : change.withoutOld();
-            context.forward(new Record<>(cause.key(), sent, timestamp, cause.headers()));
+        public void send(Record<K, ?> cause, RowUpdate<K, V> update) {
+            V oldValue =
+                    sendsOldValues ? Objects.requireNonNull(update.before()).value() : null;
+            boolean latest = update.after().validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
+            context.forward(cause.withValue(new Change<>(update.value(), oldValue, latest))
+                    .withTimestamp(update.timestamp()));
         }
     }
 
     private static final class WithCommit<K, V> extends TableUpdates<K, V> {
         private final PendingUpdates<K, V> pending;
-        private boolean lookedUp;
 
         WithCommit(PendingUpdates<K, V> pending) {
             this.pending = pending;
@@ -111,12 +97,6 @@ public abstract sealed class TableUpdates<K, V> {
         @Override
         public void enter(HeldBack heldBack, StateStore store) {
             heldBack.enter(store, pending);
-            lookedUp = true;
-        }
-
-        @Override
-        public boolean isFirstOf(K key) {
-            return lookedUp && !pending.holds(key);
         }
 
         @Override
@@ -125,11 +105,8 @@ public abstract sealed class TableUpdates<K, V> {
         }
 
         @Override
-        public void send(
-                Record<K, ?> cause, Change<V> change, long timestamp, @Nullable ValueAndTimestamp<V> passedOn) {
-            // A deletion has no row to take its time from: it happens when its cause does.
-            long updateTimestamp = change.newValue() == null ? cause.timestamp() : timestamp;
-            pending.add(new Record<>(cause.key(), change, updateTimestamp, cause.headers()), passedOn);
+        public void send(Record<K, ?> cause, RowUpdate<K, V> update) {
+            pending.add(cause, update);
         }
 
         @Override
@@ -140,17 +117,12 @@ public abstract sealed class TableUpdates<K, V> {
 
     /** Hands over with each update what {@link #send} of the other operator needs. */
     private static final class ToOther<K, V> extends TableUpdates<K, V> {
-        private final ProcessorContext<K, HandedOver<V>> context;
+        private final ProcessorContext<K, HandedOver<K, V>> context;
         private final StateStore store;
 
-        ToOther(ProcessorContext<K, HandedOver<V>> context, StateStore store) {
+        ToOther(ProcessorContext<K, HandedOver<K, V>> context, StateStore store) {
             this.context = context;
             this.store = store;
-        }
-
-        @Override
-        public boolean isFirstOf(K key) {
-            return true; // the other operator knows better, and leaves the row aside
         }
 
         @Override
@@ -159,9 +131,8 @@ public abstract sealed class TableUpdates<K, V> {
         }
 
         @Override
-        public void send(
-                Record<K, ?> cause, Change<V> change, long timestamp, @Nullable ValueAndTimestamp<V> passedOn) {
-            context.forward(cause.withValue(new HandedOver<>(change, timestamp, passedOn, store)));
+        public void send(Record<K, ?> cause, RowUpdate<K, V> update) {
+            context.forward(cause.withValue(new HandedOver<>(update, store)));
         }
     }
 }

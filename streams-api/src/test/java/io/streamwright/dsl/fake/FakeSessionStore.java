@@ -8,6 +8,9 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.SessionStore;
+import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -22,7 +25,7 @@ import org.apache.kafka.common.utils.Bytes;
  *
  * <p>Owner: one test.
  */
-public final class FakeSessionStore<K, V> implements SessionStore<K, V> {
+public final class FakeSessionStore<K, V> implements SessionStore<K, V>, TableStore<Windowed<K>, V> {
     private final String name;
     private final Serde<K> keySerde;
     private final Serde<V> valueSerde;
@@ -98,6 +101,25 @@ public final class FakeSessionStore<K, V> implements SessionStore<K, V> {
     @Override
     public KeyValueIterator<Windowed<K>, V> fetch(K keyFrom, K keyTo) {
         throw new UnsupportedOperationException("sessions of keys in " + name);
+    }
+
+    @Override
+    public StoredRow<Windowed<K>, V> row(Windowed<K> key) {
+        return FakeRow.of(
+                session(key.key(), key.window().start(), key.window().end()),
+                key,
+                ValueAndTimestamp.make(
+                        fetchSession(
+                                key.key(), key.window().start(), key.window().end()),
+                        key.window().end()),
+                valueSerde);
+    }
+
+    @Override
+    public StoredRow<Windowed<K>, V> write(
+            Windowed<K> key, V value, long timestamp, StoredRow<Windowed<K>, V> previous) {
+        put(key, value);
+        return row(key);
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +19,7 @@ import org.apache.kafka.common.utils.Bytes;
  *
  * <p>Owner: one test.
  */
-public final class FakeTableStore<K, V> implements TimestampedKeyValueStore<K, V> {
+public final class FakeTableStore<K, V> implements TimestampedKeyValueStore<K, V>, TableStore<K, V> {
     private final String name;
     private final Serde<K> keySerde;
     private final Serde<V> valueSerde;
@@ -85,6 +87,17 @@ public final class FakeTableStore<K, V> implements TimestampedKeyValueStore<K, V
     @Override
     public long approximateNumEntries() {
         return rows.size();
+    }
+
+    @Override
+    public StoredRow<K, V> row(K key) {
+        return FakeRow.of(bytes(key), key, get(key), valueSerde);
+    }
+
+    @Override
+    public StoredRow<K, V> write(K key, V value, long timestamp, StoredRow<K, V> previous) {
+        put(key, ValueAndTimestamp.make(value, timestamp));
+        return row(key);
     }
 
     @Override

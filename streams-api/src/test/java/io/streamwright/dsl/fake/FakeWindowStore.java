@@ -9,6 +9,8 @@ import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.WindowStoreIterator;
+import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableStore;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -22,7 +24,7 @@ import org.apache.kafka.common.utils.Bytes;
  *
  * <p>Owner: one test.
  */
-public final class FakeWindowStore<K, V> implements TimestampedWindowStore<K, V> {
+public final class FakeWindowStore<K, V> implements TimestampedWindowStore<K, V>, TableStore<Windowed<K>, V> {
     private final String name;
     private final long windowSizeMs;
     private final Serde<K> keySerde;
@@ -104,6 +106,22 @@ public final class FakeWindowStore<K, V> implements TimestampedWindowStore<K, V>
     @Override
     public KeyValueIterator<Windowed<K>, ValueAndTimestamp<V>> all() {
         return fetchAll(0, Long.MAX_VALUE);
+    }
+
+    @Override
+    public StoredRow<Windowed<K>, V> row(Windowed<K> key) {
+        return FakeRow.of(
+                List.of(bytes(key.key()), key.window().start()),
+                key,
+                fetch(key.key(), key.window().start()),
+                valueSerde);
+    }
+
+    @Override
+    public StoredRow<Windowed<K>, V> write(
+            Windowed<K> key, V value, long timestamp, StoredRow<Windowed<K>, V> previous) {
+        put(key.key(), ValueAndTimestamp.make(value, timestamp), key.window().start());
+        return row(key);
     }
 
     @Override

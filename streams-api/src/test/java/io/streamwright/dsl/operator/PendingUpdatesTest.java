@@ -3,18 +3,32 @@ package io.streamwright.dsl.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.dsl.fake.FakeContext;
+import io.streamwright.dsl.fake.FakeTableStore;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.StoredRow;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Test;
 
 /** One update for each key leaves with the commit. */
 final class PendingUpdatesTest {
     private final FakeContext<String, Change<String>> context = new FakeContext<>();
     private final PendingUpdates<String, String> updates = new PendingUpdates<>(context, true);
+    private final FakeTableStore<String, String> store = new FakeTableStore<>("rows", Serdes.String(), Serdes.String());
+
+    private void add(PendingUpdates<String, String> pending, Record<String, Change<String>> update) {
+        add(pending, store, update);
+    }
+
+    private static <K> void add(
+            PendingUpdates<K, String> pending, FakeTableStore<K, String> rows, Record<K, Change<String>> update) {
+        StoredRow<K, String> before = rows.write(update.key(), update.value().oldValue(), 1, null);
+        pending.add(update, RowUpdate.write(rows, update.key(), update.value().newValue(), update.timestamp(), before));
+    }
 
     private static Record<String, Change<String>> update(String key, String newValue, String oldValue, long timestamp) {
         return new Record<>(key, new Change<>(newValue, oldValue), timestamp);
@@ -23,9 +37,9 @@ final class PendingUpdatesTest {
     @Test
     void severalUpdatesOfAKey_leaveAsOne_fromTheOldestOldToTheNewestNewValue() {
         // given
-        updates.add(update("k", "b", "a", 1));
-        updates.add(update("k", "c", "b", 5));
-        updates.add(update("k", "d", "c", 3));
+        add(updates, update("k", "b", "a", 1));
+        add(updates, update("k", "c", "b", 5));
+        add(updates, update("k", "d", "c", 3));
         // when
         updates.emit();
         // then
@@ -35,9 +49,9 @@ final class PendingUpdatesTest {
     @Test
     void updatesOfSeveralKeys_leaveInTheOrderOfTheirLastWrites() {
         // given
-        updates.add(update("first", "1", null, 1));
-        updates.add(update("second", "2", null, 2));
-        updates.add(update("first", "3", "1", 3));
+        add(updates, update("first", "1", null, 1));
+        add(updates, update("second", "2", null, 2));
+        add(updates, update("first", "3", "1", 3));
         // when
         updates.emit();
         // then
@@ -48,8 +62,8 @@ final class PendingUpdatesTest {
     @Test
     void rowThatCameAndWent_isNoUpdate() {
         // given
-        updates.add(update("k", "a", null, 1));
-        updates.add(update("k", null, "a", 2));
+        add(updates, update("k", "a", null, 1));
+        add(updates, update("k", null, "a", 2));
         // when
         updates.emit();
         // then
@@ -59,25 +73,28 @@ final class PendingUpdatesTest {
     @Test
     void rowThatWaits_isKnownDownstreamAsItWas_untilItIsPassedOn() {
         // given two keys that wait
-        ValueAndTimestamp<String> before = ValueAndTimestamp.make("a", 1);
-        updates.add(update("first", "b", "a", 5), before);
-        updates.add(update("first", "c", "b", 6), ValueAndTimestamp.make("b", 5));
-        updates.add(update("second", "1", null, 7), null);
-        assertThat(updates.passedOn("first")).isEqualTo(before);
-        assertThat(updates.holds("third")).isFalse();
+        add(updates, update("first", "b", "a", 5));
+        add(updates, update("first", "c", "b", 6));
+        add(updates, update("second", "1", null, 7));
+        assertThat(updates.lastForwarded(store.row("first")).read()).isEqualTo(ValueAndTimestamp.make("a", 1));
+        assertThat(known("third")).isNull();
         // when
-        List<Boolean> held = new ArrayList<>();
-        context.forwardingTo((record, child) -> held.addAll(List.of(updates.holds("first"), updates.holds("second"))));
+        List<String> known = new ArrayList<>();
+        context.forwardingTo((record, child) -> known.add(known("first") + "," + known("second")));
         updates.emit();
         // then
-        assertThat(held).containsExactly(false, true, false, false);
+        assertThat(known).containsExactly("c,null", "c,1");
+    }
+
+    private String known(String key) {
+        return updates.lastForwarded(store.row(key)).value();
     }
 
     @Test
     void rowThatIsTheSameAgain_isAnUpdate() {
         // given
-        updates.add(update("k", "b", "a", 1));
-        updates.add(update("k", "a", "b", 2));
+        add(updates, update("k", "b", "a", 1));
+        add(updates, update("k", "a", "b", 2));
         // when
         updates.emit();
         // then
@@ -87,11 +104,11 @@ final class PendingUpdatesTest {
     @Test
     void emittedUpdates_doNotComeAgain() {
         // given
-        updates.add(update("k", "a", null, 1));
+        add(updates, update("k", "a", null, 1));
         updates.emit();
         context.takeForwarded();
         // when
-        updates.add(update("k", "b", "a", 2));
+        add(updates, update("k", "b", "a", 2));
         updates.emit();
         // then
         assertThat(context.takeForwarded()).isEqualTo(List.of(update("k", "b", "a", 2)));
@@ -100,12 +117,12 @@ final class PendingUpdatesTest {
     @Test
     void updateThatComesInDuringTheEmission_waitsForTheNext() {
         // given a program that feeds back once
-        updates.add(update("k", "a", null, 1));
+        add(updates, update("k", "a", null, 1));
         boolean[] fedBack = {false};
         context.forwardingTo((record, child) -> {
             if (!fedBack[0]) {
                 fedBack[0] = true;
-                updates.add(update("late", "x", null, 2));
+                add(updates, update("late", "x", null, 2));
             }
         });
         // when
@@ -120,7 +137,7 @@ final class PendingUpdatesTest {
     void oldValuesThatNobodyAskedFor_areLeftOut() {
         // given
         PendingUpdates<String, String> withoutOldValues = new PendingUpdates<>(context, false);
-        withoutOldValues.add(update("k", null, "a", 1));
+        add(withoutOldValues, update("k", null, "a", 1));
         // when
         withoutOldValues.emit();
         // then
@@ -132,8 +149,8 @@ final class PendingUpdatesTest {
         // given
         RecordHeaders headers = new RecordHeaders();
         headers.add("trace", new byte[] {7});
-        updates.add(update("k", "a", null, 1));
-        updates.add(new Record<>("k", new Change<>("b", "a"), 2, headers));
+        add(updates, update("k", "a", null, 1));
+        add(updates, new Record<>("k", new Change<>("b", "a"), 2, headers));
         // when
         updates.emit();
         // then
@@ -146,9 +163,10 @@ final class PendingUpdatesTest {
         // given
         FakeContext<byte[], Change<String>> arrays = new FakeContext<>();
         PendingUpdates<byte[], String> byArray = new PendingUpdates<>(arrays, true);
-        byArray.add(new Record<>(bytes("k"), new Change<>("a", null), 1));
-        byArray.add(new Record<>(bytes("other"), new Change<>("x", null), 2));
-        byArray.add(new Record<>(bytes("k"), new Change<>("b", "a"), 3));
+        FakeTableStore<byte[], String> arrayStore = new FakeTableStore<>("rows", Serdes.ByteArray(), Serdes.String());
+        add(byArray, arrayStore, new Record<>(bytes("k"), new Change<>("a", null), 1));
+        add(byArray, arrayStore, new Record<>(bytes("other"), new Change<>("x", null), 2));
+        add(byArray, arrayStore, new Record<>(bytes("k"), new Change<>("b", "a"), 3));
         // when
         byArray.emit();
         // then

@@ -3,7 +3,6 @@ package io.streamwright.store.committed;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
@@ -79,11 +78,6 @@ public final class HeaderBytes {
             headers[index] = new RecordHeader(new String(key, StandardCharsets.UTF_8), value);
         }
         return headers;
-    }
-
-    /** Returns what stands behind the headers. */
-    public static byte[] behind(byte[] stored) {
-        return Arrays.copyOfRange(stored, end(stored), stored.length);
     }
 
     /** Returns where the headers end. */

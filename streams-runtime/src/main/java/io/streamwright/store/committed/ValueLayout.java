@@ -1,154 +1,94 @@
 package io.streamwright.store.committed;
 
-import java.nio.ByteBuffer;
+import io.streamwright.state.SessionStoreSpec;
+import io.streamwright.state.StoreSpec;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a store lays out a value in bytes, and how that value travels in its changelog. Both are those of Kafka Streams, so that
- * changelogs are readable to either. What the changelog has as a value is the same for all layouts.
+ * The format of a stored value: optional headers (KIP-1271), an optional big-endian timestamp, and the serialized value.
+ *
+ * <p>A changelog record carries the same three parts as its own headers, timestamp and value. Both formats are those of
+ * Kafka Streams.
  */
 public enum ValueLayout {
-    /** The serialized value; the changelog record is dated with the record that was processed when it was written. */
-    PLAIN {
-        @Override
-        public byte[] toChangelog(byte[] stored) {
-            return stored;
-        }
+    PLAIN(false, false),
+    TIMESTAMPED(false, true),
+    HEADERS_AND_TIMESTAMP(true, true),
+    /** For sessions, whose time is in the key. */
+    HEADERS(true, false);
 
-        @Override
-        public byte[] fromChangelog(byte[] value, long timestamp, Header[] headers) {
-            return value;
-        }
-    },
-
-    /**
-     * A big-endian timestamp of eight bytes, then the serialized value; the changelog record has the value alone and is dated
-     * with the timestamp.
-     */
-    TIMESTAMPED {
-        @Override
-        public byte[] toChangelog(byte[] stored) {
-            return Arrays.copyOfRange(stored, TIMESTAMP_BYTES, stored.length);
-        }
-
-        @Override
-        public long changelogTimestamp(byte @Nullable [] stored, long writtenAt) {
-            return stored == null ? writtenAt : timeOf(stored);
-        }
-
-        @Override
-        public long timeOf(byte[] stored) {
-            return ByteBuffer.wrap(stored).getLong();
-        }
-
-        @Override
-        public byte[] fromChangelog(byte[] value, long timestamp, Header[] headers) {
-            return withTimestamp(value, timestamp);
-        }
-    },
-
-    /**
-     * Headers (KIP-1271), a timestamp and the serialized value; the changelog record has the value alone, is dated with the timestamp
-     * and has the headers.
-     */
-    HEADERS_AND_TIMESTAMP {
-        @Override
-        public boolean hasHeaders() {
-            return true;
-        }
-
-        @Override
-        public byte[] toChangelog(byte[] stored) {
-            return Arrays.copyOfRange(stored, HeaderBytes.end(stored) + TIMESTAMP_BYTES, stored.length);
-        }
-
-        @Override
-        public long changelogTimestamp(byte @Nullable [] stored, long writtenAt) {
-            return stored == null ? writtenAt : timeOf(stored);
-        }
-
-        @Override
-        public long timeOf(byte[] stored) {
-            return ByteBuffer.wrap(stored).getLong(HeaderBytes.end(stored));
-        }
-
-        @Override
-        public byte[] fromChangelog(byte[] value, long timestamp, Header[] headers) {
-            return HeaderBytes.before(headers, withTimestamp(value, timestamp));
-        }
-    },
-
-    /** Headers and the serialized value: what a session has, whose time is in its key. The changelog record has the headers. */
-    HEADERS {
-        @Override
-        public boolean hasHeaders() {
-            return true;
-        }
-
-        @Override
-        public byte[] toChangelog(byte[] stored) {
-            return HeaderBytes.behind(stored);
-        }
-
-        @Override
-        public byte[] fromChangelog(byte[] value, long timestamp, Header[] headers) {
-            return HeaderBytes.before(headers, value);
-        }
-    };
-
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final Header[] NO_HEADERS = {};
-    private static final int TIMESTAMP_BYTES = Long.BYTES;
 
-    /** Returns whether headers stand before the value. */
+    private final boolean hasHeaders;
+    private final int timestampBytes;
+
+    ValueLayout(boolean hasHeaders, boolean hasTimestamp) {
+        this.hasHeaders = hasHeaders;
+        this.timestampBytes = hasTimestamp ? Long.BYTES : 0;
+    }
+
+    /** Returns the layout of a store. */
+    public static ValueLayout of(StoreSpec<?> spec) {
+        return switch (spec.format()) {
+            case PLAIN -> PLAIN;
+            case TIMESTAMPED -> TIMESTAMPED;
+            case HEADERS -> spec instanceof SessionStoreSpec<?, ?> ? HEADERS : HEADERS_AND_TIMESTAMP;
+        };
+    }
+
     public boolean hasHeaders() {
-        return false;
+        return hasHeaders;
     }
 
-    /** Returns what the changelog holds for a stored value. */
-    public abstract byte[] toChangelog(byte[] stored);
-
-    /**
-     * Returns the date of the changelog record.
-     *
-     * @param stored what is stored; null if the key was deleted
-     * @param writtenAt date of the record that was processed when it was written
-     */
-    public long changelogTimestamp(byte @Nullable [] stored, long writtenAt) {
-        return writtenAt;
+    public boolean hasTimestamp() {
+        return timestampBytes > 0;
     }
 
-    /**
-     * Returns the headers of the changelog record.
-     *
-     * @param stored what is stored; null if the key was deleted
-     * @param ofDeletion what the changelog record of a deletion has
-     */
-    public Header[] changelogHeaders(byte @Nullable [] stored, Header[] ofDeletion) {
-        if (!hasHeaders()) {
+    /** Returns the stored form of a value in a new array, without the parts that this layout does not keep. */
+    public byte[] encode(byte[] value, long timestamp, Header[] headers) {
+        byte[] stored = new byte[timestampBytes + value.length];
+        if (hasTimestamp()) {
+            LONGS.set(stored, 0, timestamp);
+        }
+        System.arraycopy(value, 0, stored, timestampBytes, value.length);
+        return hasHeaders ? HeaderBytes.before(headers, stored) : stored;
+    }
+
+    /** Returns the serialized value in a new array. */
+    public byte[] value(byte[] stored) {
+        return Arrays.copyOfRange(stored, headersEnd(stored) + timestampBytes, stored.length);
+    }
+
+    /** Returns the stored timestamp, or a fallback for a deletion (null) and for a layout without timestamps. */
+    public long timestamp(byte @Nullable [] stored, long fallback) {
+        return stored != null && hasTimestamp() ? (long) LONGS.get(stored, headersEnd(stored)) : fallback;
+    }
+
+    /** Returns the stored timestamp; -1 for a layout without timestamps. */
+    public long timeOf(byte[] stored) {
+        return timestamp(stored, -1);
+    }
+
+    /** Returns the stored headers, or the given ones for a deletion (null); none for a layout without headers. */
+    public Header[] headers(byte @Nullable [] stored, Header[] ofDeletion) {
+        if (!hasHeaders) {
             return NO_HEADERS;
         }
         return stored == null ? ofDeletion : HeaderBytes.of(stored);
     }
 
-    /**
-     * Returns the timestamp of a stored value.
-     *
-     * @throws UnsupportedOperationException if the layout has none
-     */
-    public long timeOf(byte[] stored) {
-        throw new UnsupportedOperationException("a value laid out as " + this + " has no timestamp");
+    /** Returns a value in the {@link #TIMESTAMPED} layout. */
+    public static byte[] withTimestamp(byte[] value, long timestamp) {
+        return TIMESTAMPED.encode(value, timestamp, NO_HEADERS);
     }
 
-    /** Returns what is stored for a changelog record. */
-    public abstract byte[] fromChangelog(byte[] value, long timestamp, Header[] headers);
-
-    /** Returns the stored bytes of a value with a timestamp. */
-    public static byte[] withTimestamp(byte[] value, long timestamp) {
-        return ByteBuffer.allocate(TIMESTAMP_BYTES + value.length)
-                .putLong(timestamp)
-                .put(value)
-                .array();
+    private int headersEnd(byte[] stored) {
+        return hasHeaders ? HeaderBytes.end(stored) : 0;
     }
 }

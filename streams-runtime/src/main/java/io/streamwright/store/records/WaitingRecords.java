@@ -1,12 +1,9 @@
 package io.streamwright.store.records;
 
 import io.streamwright.KeyValue;
-import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.state.RecordBufferSpec;
-import io.streamwright.state.StoreBuilder;
-import io.streamwright.store.StoreSerdes;
 import io.streamwright.store.TypedStore;
 import io.streamwright.store.buffer.BufferedUpdate;
 import io.streamwright.topology.RecordBuffer;
@@ -30,23 +27,13 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
 
     /** Makes a store that is not open yet. */
     public WaitingRecords(RecordBufferSpec<K, V> spec) {
-        super(spec.name());
+        super(spec);
         this.spec = spec;
-    }
-
-    @Override
-    protected StoreSerdes<K, V> serdes(String topic, StateStoreContext context) {
-        return StoreSerdes.of(spec.name(), spec.keySerde(), spec.valueSerde(), topic, context);
     }
 
     @Override
     protected TypedStore<K, V> again() {
         return new WaitingRecords<>(spec);
-    }
-
-    @Override
-    protected StoreBuilder<?> unlogged() {
-        return spec.withoutChangelog().builder();
     }
 
     private static RecordClock clock(Ground<?, ?> ground) {

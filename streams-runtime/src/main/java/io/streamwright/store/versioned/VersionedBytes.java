@@ -3,16 +3,14 @@ package io.streamwright.store.versioned;
 import io.streamwright.KeyValue;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
-import io.streamwright.state.BuiltInVersionedStore;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.VersionedBytesStore;
+import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
-import io.streamwright.state.VersionedStoreSpec;
 import io.streamwright.store.committed.ValueLayout;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Owner: the worker that owns the task.
  */
 public final class VersionedBytes implements VersionedBytesStore {
-    private final VersionedStore<Bytes, byte[]> store;
+    private final VersionedKeyValueStore<Bytes, byte[]> store;
 
-    /** Makes a store that is not open yet. */
-    public VersionedBytes(BuiltInVersionedStore supplier) {
-        this.store = new VersionedStore<>(VersionedStoreSpec.of(supplier, Serdes.Bytes(), Serdes.ByteArray()));
+    /** Wraps a store that is not open yet. */
+    public VersionedBytes(VersionedKeyValueStore<Bytes, byte[]> store) {
+        this.store = store;
     }
 
     @Override

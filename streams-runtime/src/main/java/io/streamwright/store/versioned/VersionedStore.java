@@ -1,22 +1,24 @@
 package io.streamwright.store.versioned;
 
-import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.BuiltInVersionedStore;
-import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.StoreLocation;
-import io.streamwright.state.Stores;
+import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
 import io.streamwright.state.VersionedRecordIterator;
 import io.streamwright.state.VersionedStoreSpec;
+import io.streamwright.store.RowId;
 import io.streamwright.store.StoreSerdes;
 import io.streamwright.store.TypedStore;
 import io.streamwright.store.answer.VersionHistory;
+import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * @param <V> the values
  */
 public final class VersionedStore<K, V> extends TypedStore<K, V>
-        implements VersionedKeyValueStore<K, V>, VersionHistory<K, V> {
+        implements VersionedKeyValueStore<K, V>, VersionHistory<K, V>, TableStore<K, V> {
     private static final Logger LOG = LoggerFactory.getLogger(VersionedStore.class);
 
     private final VersionedStoreSpec<K, V> spec;
@@ -42,16 +44,11 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
      * @throws IllegalArgumentException if it is asked of a supplier of the program's
      */
     public VersionedStore(VersionedStoreSpec<K, V> spec) {
-        super(spec.name());
+        super(spec);
         this.spec = spec;
         this.supplier = spec.builtIn()
                 .orElseThrow(() -> new IllegalArgumentException("store " + spec.name() + " is made by "
                         + spec.supplier().getClass().getName() + ": take a supplier of versioned stores from Stores"));
-    }
-
-    @Override
-    protected StoreSerdes<K, V> serdes(String topic, StateStoreContext context) {
-        return StoreSerdes.of(spec.name(), spec.keySerde(), spec.valueSerde(), topic, context);
     }
 
     @Override
@@ -60,13 +57,20 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     }
 
     @Override
-    protected StoreBuilder<?> unlogged() {
-        return Stores.versionedKeyValueStoreBuilder(supplier, spec.keySerde(), spec.valueSerde())
-                .withLoggingDisabled();
+    public long put(K key, @Nullable V value, long timestamp) {
+        return write(key, value, timestamp, null).validToMs();
     }
 
     @Override
-    public long put(K key, @Nullable V value, long timestamp) {
+    public StoredRow<K, V> row(K key) {
+        Ground<K, V> ground = ground();
+        byte[] keyBytes = keyBytes(ground, key);
+        return new VersionRow<>(
+                ground.serdes(), keyBytes, versions(ground).newest(keyBytes), PUT_RETURN_CODE_VALID_TO_UNDEFINED);
+    }
+
+    @Override
+    public StoredRow<K, V> write(K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> previous) {
         Ground<K, V> ground = ground();
         byte[] keyBytes = keyBytes(ground, key);
         checkTime(timestamp);
@@ -75,7 +79,8 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         if (validTo == PUT_RETURN_CODE_NOT_PUT) {
             reportExpired(ground, timestamp);
         }
-        return validTo;
+        Version version = valueBytes == null ? null : new Version(valueBytes, timestamp, null);
+        return new VersionRow<>(ground.serdes(), keyBytes, version, validTo);
     }
 
     private Versions versions(Ground<K, V> ground) {
@@ -83,9 +88,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     }
 
     private byte[] keyBytes(Ground<K, V> ground, K key) {
-        return ground.serdes()
-                .key(Objects.requireNonNull(key, "key cannot be null"))
-                .get();
+        return ground.serdes().key(key).get();
     }
 
     private void checkTime(long timestamp) {
@@ -171,5 +174,33 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     @Override
     public boolean persistent() {
         return supplier.location() == StoreLocation.PERSISTENT;
+    }
+
+    private record VersionRow<K, V>(
+            StoreSerdes<K, V> serdes,
+            byte[] keyBytes,
+            @Nullable Version version,
+            long validToMs) implements StoredRow<K, V> {
+        @Override
+        public Object id() {
+            return new RowId(keyBytes);
+        }
+
+        @Override
+        public K key() {
+            return serdes.readKey(Bytes.wrap(keyBytes));
+        }
+
+        @Override
+        public boolean exists() {
+            return version != null;
+        }
+
+        @Override
+        public @Nullable ValueAndTimestamp<V> read() {
+            return version == null
+                    ? null
+                    : ValueAndTimestamp.make(serdes.readValue(version.value()), version.timestampMs());
+        }
     }
 }

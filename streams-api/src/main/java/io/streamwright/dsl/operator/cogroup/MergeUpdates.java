@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the keys
  * @param <V> the values
  */
-public final class MergeUpdates<K, V> extends ContextualProcessor<K, HandedOver<V>, K, Change<V>>
+public final class MergeUpdates<K, V> extends ContextualProcessor<K, HandedOver<K, V>, K, Change<V>>
         implements EmitOnCommit {
     private final TableRole role;
     private @Nullable TableUpdates<K, V> updates;
@@ -34,7 +34,7 @@ public final class MergeUpdates<K, V> extends ContextualProcessor<K, HandedOver<
     }
 
     /** Passes on updates as the role of the table says. */
-    public static <K, V> ProcessorSupplier<K, HandedOver<V>, K, Change<V>> in(TableRole role) {
+    public static <K, V> ProcessorSupplier<K, HandedOver<K, V>, K, Change<V>> in(TableRole role) {
         return () -> new MergeUpdates<>(role);
     }
 
@@ -45,15 +45,15 @@ public final class MergeUpdates<K, V> extends ContextualProcessor<K, HandedOver<
     }
 
     @Override
-    public void process(Record<K, HandedOver<V>> record) {
+    public void process(Record<K, HandedOver<K, V>> record) {
         TableUpdates<K, V> current = Objects.requireNonNull(updates, "updates of a table");
-        HandedOver<V> update = record.value();
+        HandedOver<K, V> update = record.value();
         if (!entered) {
             // Nothing was held back before, so joins found the rows of the store, which were passed on.
             role.heldBack().ifPresent(heldBack -> current.enter(heldBack, update.store()));
             entered = true;
         }
-        current.send(record, update.change(), update.timestamp(), update.before());
+        current.send(record, update.update());
     }
 
     @Override

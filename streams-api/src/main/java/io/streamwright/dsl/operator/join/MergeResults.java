@@ -43,8 +43,8 @@ public final class MergeResults<K, V> extends ContextualProcessor<K, Change<V>, 
             context().forward(record);
             return;
         }
-        V oldValue = table.usesOldValue() ? table.value(record.key()) : null;
-        table.update(record, new Change<>(record.value().newValue(), oldValue), record.timestamp());
+
+        table.update(record, record.value().newValue());
     }
 
     @Override

@@ -69,12 +69,15 @@ public final class TransformTableValues<K, V, VOut> extends ContextualProcessor<
     @Override
     public void process(Record<K, Change<V>> record) {
         VOut newValue = transformed(record, record.value().newValue());
-        Change<VOut> change =
-                new Change<>(newValue, oldValue(record), record.value().latest());
+
         if (table == null) {
-            context().forward(record.withValue(change));
+            VOut oldValue =
+                    role.sendsOldValues() ? transformed(record, record.value().oldValue()) : null;
+            context()
+                    .forward(record.withValue(
+                            new Change<>(newValue, oldValue, record.value().latest())));
         } else {
-            table.update(record.withValue(change), change, record.timestamp());
+            table.update(record, newValue);
         }
     }
 
@@ -82,13 +85,6 @@ public final class TransformTableValues<K, V, VOut> extends ContextualProcessor<
         AtWork work = new AtWork(record.timestamp(), record.headers(), context().recordMetadata());
         return requireNonNull(view, "context of a transformer")
                 .<K, V, VOut>transform(transformer, work, record.key(), value);
-    }
-
-    private @Nullable VOut oldValue(Record<K, Change<V>> record) {
-        if (table != null) {
-            return table.usesOldValue() ? table.value(record.key()) : null;
-        }
-        return role.sendsOldValues() ? transformed(record, record.value().oldValue()) : null;
     }
 
     @Override

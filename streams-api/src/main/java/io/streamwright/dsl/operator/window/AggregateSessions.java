@@ -5,6 +5,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.DroppedRecords;
+import io.streamwright.dsl.operator.RowUpdate;
 import io.streamwright.dsl.operator.RowsOf;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.TableUpdates;
@@ -19,7 +20,7 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.SessionStore;
-import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.TableStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -160,12 +161,12 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
             return;
         }
         boolean isOfThisTimeAlone = startMs == endMs;
-        @Nullable A before = isOfThisTimeAlone && !near.isEmpty() ? near.get(0).value : null;
+
         if (!isOfThisTimeAlone) {
-            near.forEach(session -> set(current, record, session.key, session.value, null));
+            near.forEach(session -> set(current, record, session.key, null));
         }
         Windowed<K> session = new Windowed<>(key, new SessionWindow(startMs, endMs));
-        set(current, record, session, before, adding.apply(key, record.value(), merged));
+        set(current, record, session, adding.apply(key, record.value(), merged));
     }
 
     private List<KeyValue<Windowed<K>, A>> near(SessionStore<K, A> store, K key, long timestamp) {
@@ -181,17 +182,16 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         return near;
     }
 
-    private void set(
-            Opened<K, A> current, Record<K, V> cause, Windowed<K> session, @Nullable A before, @Nullable A after) {
-        current.store.put(session, after);
-        if (!emitsFinal) {
-            long endMs = session.window().end();
-            current.updates.send(
-                    cause.withKey(session).withTimestamp(endMs),
-                    new Change<>(after, before),
-                    endMs,
-                    current.updates.isFirstOf(session) ? ValueAndTimestamp.make(before, endMs) : null);
+    private void set(Opened<K, A> current, Record<K, V> cause, Windowed<K> session, @Nullable A after) {
+        if (emitsFinal) {
+            current.store.put(session, after);
+            return;
         }
+        TableStore<Windowed<K>, A> rows = RowsOf.serialized(current.store);
+        long endMs = session.window().end();
+        current.updates.send(
+                cause.withKey(session).withTimestamp(endMs),
+                RowUpdate.write(rows, session, after, endMs, rows.row(session)));
     }
 
     @Override

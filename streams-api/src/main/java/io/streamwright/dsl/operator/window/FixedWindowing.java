@@ -4,7 +4,6 @@ import io.streamwright.kstream.UnlimitedWindows;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windows;
 import io.streamwright.processor.api.Record;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,11 +60,9 @@ record FixedWindowing(Windows<?> windows) implements Windowing {
 
     @Override
     public <K, V extends @Nullable Object, A> void add(Record<K, V> record, WindowRows<K, V, A> rows, long closeMs) {
-        for (Map.Entry<Long, ? extends Window> entry :
-                windows.windowsFor(record.timestamp()).entrySet()) {
-            Window window = entry.getValue();
+        for (Window window : windows.windowsFor(record.timestamp()).values()) {
             if (window.end() > closeMs) {
-                rows.add(record, entry.getKey(), window, rows.row(record.key(), entry.getKey()));
+                rows.add(record, window);
             } else {
                 rows.dropAsLate(record, "window [" + window.start() + "," + window.end() + ")", closeMs);
             }

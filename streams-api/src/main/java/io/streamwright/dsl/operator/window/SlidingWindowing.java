@@ -179,7 +179,7 @@ record SlidingWindowing(SlidingWindows windows) implements Windowing {
             beginRight();
             beginRightOfPrevious();
             if (isOpen(0)) {
-                rows.add(record, 0, from(0), first);
+                rows.add(record, from(0));
             }
         }
 
@@ -193,7 +193,7 @@ record SlidingWindowing(SlidingWindows windows) implements Windowing {
 
         private void addTo(KeyValue<Long, ValueAndTimestamp<A>> window) {
             if (isOpen(window.key)) {
-                rows.add(record, window.key, from(window.key), window.value);
+                rows.add(record, from(window.key));
             }
         }
 

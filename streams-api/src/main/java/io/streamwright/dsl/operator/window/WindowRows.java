@@ -3,6 +3,7 @@ package io.streamwright.dsl.operator.window;
 import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.DroppedRecords;
+import io.streamwright.dsl.operator.RowUpdate;
 import io.streamwright.dsl.operator.RowsOf;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.TableUpdates;
@@ -14,6 +15,8 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.WindowStoreIterator;
+import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +35,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
 
     private final ProcessorContext<Windowed<K>, Change<A>> context;
     private final TimestampedWindowStore<K, A> store;
+    private final TableStore<Windowed<K>, A> rows;
     private final TableUpdates<Windowed<K>, A> updates;
     private final AggregateStep<K, V, A> adding;
     private final boolean passesOnChanges;
@@ -43,6 +47,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
             EmitStrategy.StrategyType emission) {
         this.context = context;
         this.store = RowsOf.table(context, role.store().orElseThrow());
+        this.rows = RowsOf.serialized(store);
         this.updates = TableUpdates.of(context, role);
         this.adding = adding;
         this.passesOnChanges = emission == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;
@@ -51,11 +56,6 @@ final class WindowRows<K, V extends @Nullable Object, A> {
 
     TimestampedWindowStore<K, A> store() {
         return store;
-    }
-
-    @Nullable
-    ValueAndTimestamp<A> row(K key, long start) {
-        return store.fetch(key, start);
     }
 
     /** Returns the windows of a key that start in a range of times, both ends inside, the latest first. */
@@ -68,39 +68,34 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         return store.fetch(key, fromMs, toMs);
     }
 
-    /** Adds a record to a window; the row is that of the window, null if there is none. */
-    void add(Record<K, V> record, long start, Window window, @Nullable ValueAndTimestamp<A> row) {
-        A before = ValueAndTimestamp.getValueOrNull(row);
+    /** Adds a record to a window. The aggregator gets an object of its own, which it may change. */
+    void add(Record<K, V> record, Window window) {
+        Windowed<K> key = new Windowed<>(record.key(), window);
+        StoredRow<Windowed<K>, A> before = rows.row(key);
+        ValueAndTimestamp<A> row = before.read();
         long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
-        A after = adding.apply(record.key(), record.value(), before);
-        write(record, start, window, row, ValueAndTimestamp.make(after, timestamp), timestamp);
+        A after = adding.apply(record.key(), record.value(), ValueAndTimestamp.getValueOrNull(row));
+        write(record, key, before, after, timestamp);
     }
 
     /** Begins a window with a record and what lies in it already; null if nothing does. */
     void begin(Record<K, V> record, Window window, @Nullable A others) {
         A after = adding.apply(record.key(), record.value(), others);
-        long timestamp = record.timestamp();
-        write(record, window.start(), window, null, ValueAndTimestamp.make(after, timestamp), timestamp);
+        Windowed<K> key = new Windowed<>(record.key(), window);
+        write(record, key, rows.row(key), after, record.timestamp());
     }
 
     /** Begins a window that a record brings without being in it. */
     void begin(Record<K, V> cause, Window window, ValueAndTimestamp<A> row) {
-        write(cause, window.start(), window, null, row, row.timestamp());
+        Windowed<K> key = new Windowed<>(cause.key(), window);
+        write(cause, key, rows.row(key), row.value(), row.timestamp());
     }
 
     private void write(
-            Record<K, V> cause,
-            long start,
-            Window window,
-            @Nullable ValueAndTimestamp<A> before,
-            @Nullable ValueAndTimestamp<A> after,
-            long timestamp) {
-        store.put(cause.key(), after, start);
+            Record<K, V> cause, Windowed<K> key, StoredRow<Windowed<K>, A> before, @Nullable A after, long timestamp) {
+        RowUpdate<Windowed<K>, A> update = RowUpdate.write(rows, key, after, timestamp, before);
         if (passesOnChanges) {
-            Windowed<K> windowed = new Windowed<>(cause.key(), window);
-            Change<A> change =
-                    new Change<>(ValueAndTimestamp.getValueOrNull(after), ValueAndTimestamp.getValueOrNull(before));
-            updates.send(cause.withKey(windowed), change, timestamp, updates.isFirstOf(windowed) ? before : null);
+            updates.send(cause.withKey(key), update);
         }
     }
 

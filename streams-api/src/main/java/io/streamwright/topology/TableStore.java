@@ -1,0 +1,22 @@
+package io.streamwright.topology;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store as table operators use it, by serialized rows. The keys of window and session stores are {@code Windowed}.
+ *
+ * @param <K> the table's keys
+ * @param <V> the table's values
+ */
+public interface TableStore<K, V> {
+    /** Returns the current row of a key, which may not {@linkplain StoredRow#exists exist}. */
+    StoredRow<K, V> row(K key);
+
+    /**
+     * Writes a row and returns it.
+     *
+     * @param value null deletes the row
+     * @param previous the result of {@link #row} for this key, if the caller has it; saves serializing the key again
+     */
+    StoredRow<K, V> write(K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> previous);
+}
