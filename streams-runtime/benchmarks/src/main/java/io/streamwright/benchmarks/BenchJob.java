@@ -27,9 +27,9 @@ public final class BenchJob implements Job {
             Option.flag("--quick", "one run of the four main workloads, with ks-tuned as the only peer");
     private static final Option RUNS = Option.value("--runs", "N", "runs of each engine on each workload (default: 3)");
     private static final Option ENGINES =
-            Option.values("--engines", "NAME", "the engines to run (default: depends on the workload)");
+            Option.values("--engines", "NAME", "the engines to run, or 'all' (default: depends on the workload)");
     private static final Option SECONDS =
-            Option.value("--seconds", "N", "length of the warm-up, and of the measurement (default: 6)");
+            Option.value("--seconds", "N", "length of a measurement; warm-up takes twice as long (default: 5)");
     private static final Option SCALE = Option.value("--scale", "PERCENT", "size of the inputs (default: 100)");
     private static final Option JVM =
             Option.values("--jvm", "OPTION", "options for the measured JVM, such as a profiler");
@@ -70,7 +70,7 @@ public final class BenchJob implements Job {
     public boolean run(Arguments arguments, Console console) throws IOException, InterruptedException {
         Map<Workload, List<Engine>> plan = plan(arguments);
         int runs = (int) arguments.number(RUNS, 1, 100).orElse(arguments.has(QUICK) ? 1 : 3);
-        int seconds = (int) arguments.number(SECONDS, 1, 600).orElse(6);
+        int seconds = (int) arguments.number(SECONDS, 1, 600).orElse(5);
         int scale = (int) arguments.number(SCALE, 1, 2000).orElse(100);
         Map<String, String> settings = settings(arguments);
         Path parent = arguments
@@ -90,6 +90,13 @@ public final class BenchJob implements Job {
                 scale);
         try (Testbed testbed = new Testbed(directory, arguments.texts(JVM), settings, seconds)) {
             Suite suite = new Suite(testbed, console, runs, scale);
+            if (plan.values().stream()
+                            .flatMap(List::stream)
+                            .filter(engine -> !engine.isEmbedded())
+                            .count()
+                    > 1) {
+                suite.warmUpBroker();
+            }
             for (Map.Entry<Workload, List<Engine>> part : plan.entrySet()) {
                 suite.run(part.getKey(), part.getValue());
             }
@@ -99,7 +106,9 @@ public final class BenchJob implements Job {
 
     private static Map<Workload, List<Engine>> plan(Arguments arguments) {
         List<Workload> workloads = named(arguments.texts(WORKLOADS), Workload.values(), "workload");
-        List<Engine> chosen = named(arguments.texts(ENGINES), Engine.values(), "engine");
+        List<Engine> chosen = arguments.texts(ENGINES).equals(List.of("all"))
+                ? List.of(Engine.values())
+                : named(arguments.texts(ENGINES), Engine.values(), "engine");
         if (workloads.isEmpty()) {
             workloads = arguments.has(QUICK) ? Workload.QUICK : List.of(Workload.values());
         }

@@ -43,6 +43,16 @@ final class Suite {
         return allPassed;
     }
 
+    /** Runs many small transactions, so that the first engine does not pay for compiling the broker's code. */
+    void warmUpBroker() throws IOException, InterruptedException {
+        console.err().println("warming up the broker");
+        Engine engine = Engine.STREAMWRIGHT_KAFKA;
+        Input input = Workload.LATENCY.input(engine).withRecords(Latency.inputRecords(KAFKA_RATE, testbed.seconds()));
+        Trial trial = testbed.prepare(engine, Trial.Mode.LATENCY, input, Map.of("commit.interval.ms", "10"));
+        var unused = measureLatency(trial);
+        testbed.discard(trial);
+    }
+
     void run(Workload workload, List<Engine> engines) throws IOException, InterruptedException {
         Function<Engine, Input> input = engine -> workload.input(engine).scaled(scalePercent);
         switch (workload) {
@@ -87,7 +97,8 @@ final class Suite {
         table.median("app CPU s/M", "%.2f", run -> 1e6 * run.cpuSeconds() / run.records())
                 .median("broker CPU s/M", "%.2f", run -> 1e6 * run.brokerCpuSeconds() / run.records())
                 .median("peak RSS MB", "%.0f", Throughput::peakRssMegabytes)
-                .median("measured s", "%.1f", Throughput::seconds).median("JIT s", "%.1f", Throughput::jitSeconds)
+                .median("measured s", "%.1f", Throughput::seconds)
+                .median("JIT s", "%.1f", Throughput::jitSeconds)
                 .print(console);
     }
 

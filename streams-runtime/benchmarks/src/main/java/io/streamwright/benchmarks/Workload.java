@@ -30,7 +30,7 @@ enum Workload {
         boolean embedded = engine.isEmbedded();
         return switch (this) {
             case PASS_THROUGH -> new Input(Pipeline.PASS_THROUGH, (embedded ? 20 : 12) * MILLION, 4, 0);
-            case WORD_COUNT -> new Input(Pipeline.WORD_COUNT, embedded ? 1_500_000 : 500_000, 4, 0);
+            case WORD_COUNT -> new Input(Pipeline.WORD_COUNT, embedded ? 1_500_000 : 400_000, 4, 0);
             case SUM, TENFOLD_INPUT, LATENCY, RECOVERY ->
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 4, MILLION);
             case PARTITIONS_64, LATENCY_64 -> new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
@@ -47,9 +47,11 @@ enum Workload {
                 switch (this) {
                     case PASS_THROUGH ->
                         Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.PLAIN_CLIENTS, Engine.FLINK_HEAP);
-                    case WORD_COUNT, SUM, JOIN -> EnumSet.allOf(Engine.class);
-                    case JSON -> Set.of(Engine.KS_TUNED, Engine.KS_SAME_MEMORY, Engine.FLINK_HEAP);
-                    case BEYOND_MEMORY -> Set.of(Engine.KS_TUNED, Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
+                    case WORD_COUNT -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP);
+                    case SUM -> EnumSet.allOf(Engine.class);
+                    case JOIN -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP, Engine.FLINK_ROCKSDB);
+                    case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
+                    case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
                     case TENFOLD_INPUT -> Set.<Engine>of();
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);

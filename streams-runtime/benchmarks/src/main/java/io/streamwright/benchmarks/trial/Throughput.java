@@ -1,10 +1,9 @@
 package io.streamwright.benchmarks.trial;
 
-import java.lang.management.ManagementFactory;
-
 import io.streamwright.benchmarks.data.Dataset;
 import io.streamwright.benchmarks.data.Probe;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +19,8 @@ public record Throughput(
         double records,
         double seconds,
         double cpuSeconds,
-        double brokerCpuSeconds, double jitSeconds,
+        double brokerCpuSeconds,
+        double jitSeconds,
         double peakRssMegabytes) {
     private static final Duration UNLIMITED = Duration.ofDays(1); // the driver enforces a time limit
     private static final long SAMPLE_INTERVAL_MS = 10;
@@ -37,7 +37,7 @@ public record Throughput(
         if (trial.mode() == Trial.Mode.REHEARSED) {
             try (AutoCloseable engine = trial.engine().start(trial.rehearsal())) {
                 awaitSteps(1, UNLIMITED);
-                awaitSteps(total, phase);
+                awaitSteps(total, trial.warmUp());
             }
         }
         Probe.reset();
@@ -47,7 +47,7 @@ public record Throughput(
             }
             boolean steady = trial.mode() == Trial.Mode.STEADY;
             if (steady) {
-                awaitSteps(total / 2, phase);
+                awaitSteps(total * 6 / 10, trial.warmUp());
                 awaitSteps(Math.min(total / 2, dataset.stepsToFillState()), UNLIMITED);
             }
             Sample start = Sample.take(trial);
@@ -59,7 +59,8 @@ public record Throughput(
                     (double) (end.steps - start.steps) * trial.input().records() / total,
                     (end.nanos - start.nanos) / 1e9,
                     end.cpuSeconds - start.cpuSeconds,
-                    end.brokerCpuSeconds - start.brokerCpuSeconds, end.jitSeconds - start.jitSeconds,
+                    end.brokerCpuSeconds - start.brokerCpuSeconds,
+                    end.jitSeconds - start.jitSeconds,
                     readPeakRss());
         }
     }
@@ -89,7 +90,8 @@ public record Throughput(
                     Probe.steps(),
                     System.nanoTime(),
                     cpuOf(ProcessHandle.current().pid()),
-                    trial.engine().isEmbedded() ? Double.NaN : cpuOf(trial.brokerPid()), ManagementFactory.getCompilationMXBean().getTotalCompilationTime() / 1e3);
+                    trial.engine().isEmbedded() ? Double.NaN : cpuOf(trial.brokerPid()),
+                    ManagementFactory.getCompilationMXBean().getTotalCompilationTime() / 1e3);
         }
 
         private static double cpuOf(long pid) {

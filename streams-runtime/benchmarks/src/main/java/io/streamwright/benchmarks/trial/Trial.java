@@ -3,6 +3,7 @@ package io.streamwright.benchmarks.trial;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.log.TopicReader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
@@ -12,7 +13,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * @param id the application id, which also prefixes the topics that the trial writes
  * @param brokerPid 0 on the embedded log
  * @param settings override the engine's settings
- * @param seconds the length of the warm-up, and of the measurement
+ * @param seconds the length of the measurement
  */
 public record Trial(
         String id,
@@ -31,6 +32,10 @@ public record Trial(
 
     public String outputTopic() {
         return id + "-output";
+    }
+
+    public Duration warmUp() {
+        return Duration.ofSeconds(2L * seconds);
     }
 
     public Path resultFile() {
