@@ -1,5 +1,7 @@
 package io.streamwright.examples.wordcount;
 
+import com.google.common.collect.Lists;
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Consumed;
@@ -21,13 +23,16 @@ final class WordCountProgram {
 
     static final List<String> TOPICS = List.of(LINES, COUNTS);
 
+    /** Counting needs only the key, but skips records whose value is null. */
+    private static final byte[] NO_VALUE = {};
+
     private WordCountProgram() {}
 
     static Topology topology() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(LINES, Consumed.with(Serdes.ByteArray(), Serdes.String()))
-                .flatMapValues(Words::of)
-                .groupBy((key, word) -> word, Grouped.with(Serdes.String(), Serdes.String()))
+                .flatMap((key, line) -> Lists.transform(Words.of(line), word -> KeyValue.pair(word, NO_VALUE)))
+                .groupByKey(Grouped.with(Serdes.String(), Serdes.ByteArray()))
                 .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("words"))
                 .toStream()
                 .to(COUNTS, Produced.with(Serdes.String(), Serdes.Long()));

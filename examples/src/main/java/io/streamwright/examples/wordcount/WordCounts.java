@@ -1,7 +1,10 @@
 package io.streamwright.examples.wordcount;
 
+import com.google.common.collect.Comparators;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicReader;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +19,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  */
 record WordCounts(Map<String, Long> byWord) {
     WordCounts {
-        byWord = Map.copyOf(byWord);
+        byWord = Collections.unmodifiableMap(byWord); // only read() creates one
     }
 
     /** Reads all committed records of a topic of counts. */
@@ -38,11 +41,8 @@ record WordCounts(Map<String, Long> byWord) {
 
     /** Returns the most frequent words, in the order of {@code sort -rn}: of equally frequent ones the last first. */
     List<Map.Entry<String, Long>> top(int limit) {
-        return byWord.entrySet().stream()
-                .sorted(Map.Entry.<String, Long>comparingByValue()
-                        .thenComparing(Map.Entry.comparingByKey())
-                        .reversed())
-                .limit(limit)
-                .toList();
+        Comparator<Map.Entry<String, Long>> order =
+                Map.Entry.<String, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey());
+        return byWord.entrySet().stream().collect(Comparators.greatest(limit, order));
     }
 }
