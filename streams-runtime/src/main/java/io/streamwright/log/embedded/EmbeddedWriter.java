@@ -45,7 +45,6 @@ final class EmbeddedWriter implements TransactionalWriter {
     /** Whoever has the open transaction; between transactions there is none. */
     private Owner owner;
 
-    private @Nullable PartitionBuffer lastUsed;
     /** Null if no transaction is open; kept until its end is known. */
     private @Nullable WriterTransaction transaction;
     /** The reply to the last request to end the transaction; null if there was none or it was looked at. */
@@ -154,10 +153,7 @@ final class EmbeddedWriter implements TransactionalWriter {
     }
 
     private PartitionBuffer bufferOf(TopicPartition partition) {
-        PartitionBuffer last = lastUsed;
-        if (last != null && last.partition().equals(partition)) {
-            return last;
-        }
+
         PartitionBuffer buffer = buffers.get(partition);
         if (buffer == null) {
             PartitionView view = log.topics().view(partition);
@@ -168,7 +164,7 @@ final class EmbeddedWriter implements TransactionalWriter {
             buffer = new PartitionBuffer(partition, view.key(), limit);
             buffers.put(partition, buffer);
         }
-        lastUsed = buffer;
+
         return buffer;
     }
 

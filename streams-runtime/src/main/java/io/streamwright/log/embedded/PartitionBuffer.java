@@ -31,10 +31,6 @@ final class PartitionBuffer {
         this.fullBytes = Math.min(BATCH_BYTES, limit.maxBytes());
     }
 
-    TopicPartition partition() {
-        return partition;
-    }
-
     PartitionKey key() {
         return key;
     }

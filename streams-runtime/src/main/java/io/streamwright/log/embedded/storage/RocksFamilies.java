@@ -24,12 +24,14 @@ final class RocksFamilies implements AutoCloseable {
     private final RocksDB database;
     private final List<ColumnFamilyHandle> handles;
     private final ColumnFamilyHandle batches;
+    private final BlobCollection blobCollection;
     private final Map<StateTable, ColumnFamilyHandle> tables = new EnumMap<>(StateTable.class);
 
     private RocksFamilies(RocksDB database, List<ColumnFamilyHandle> handles) {
         this.database = database;
         this.handles = handles;
         this.batches = handles.get(1);
+        this.blobCollection = new BlobCollection(database, batches);
         int next = 2;
         for (StateTable table : StateTable.values()) {
             tables.put(table, handles.get(next));
@@ -64,6 +66,10 @@ final class RocksFamilies implements AutoCloseable {
 
     ColumnFamilyHandle batches() {
         return batches;
+    }
+
+    BlobCollection blobCollection() {
+        return blobCollection;
     }
 
     ColumnFamilyHandle of(StateTable table) {

@@ -96,6 +96,7 @@ public final class RocksLogStorage implements LogStorage {
         withLock(lock.readLock(), () -> {
             RocksFamilies open = open();
             try (WriteBatch batch = new WriteBatch((int) Math.min(Integer.MAX_VALUE, write.sizeBytes() + (1 << 10)))) {
+                open.blobCollection().beforeWrite(write.sizeBytes());
                 write.replay(new BatchSink(open, batch));
                 open.database().write(sync ? synced : unsynced, batch);
             } catch (RocksDBException cause) {
@@ -125,7 +126,9 @@ public final class RocksLogStorage implements LogStorage {
     public void readBatches(PartitionKey partition, long fromOffset, Predicate<RecordBatch> consumer) {
         withLock(lock.readLock(), () -> {
             RocksFamilies open = open();
-            try (ReadOptions options = new ReadOptions().setReadaheadSize(READAHEAD_BYTES);
+            // Parsing verifies each batch's CRC and offset, several times faster than RocksDB's portable build would.
+            try (ReadOptions options =
+                            new ReadOptions().setReadaheadSize(READAHEAD_BYTES).setVerifyChecksums(false);
                     RocksIterator iterator = open.database().newIterator(open.batches(), options)) {
                 read(iterator, partition, fromOffset, consumer);
                 iterator.status();

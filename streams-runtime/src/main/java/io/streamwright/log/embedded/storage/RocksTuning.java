@@ -55,8 +55,7 @@ final class RocksTuning implements AutoCloseable {
                 .setMaxWriteBufferNumber(MEMTABLES)
                 .setEnableBlobFiles(true)
                 .setMinBlobSize(MIN_BLOB_BYTES)
-                .setBlobFileSize(BLOB_FILE_BYTES)
-                .setEnableBlobGarbageCollection(true);
+                .setBlobFileSize(BLOB_FILE_BYTES);
         state = new ColumnFamilyOptions()
                 .setTableFormatConfig(tables())
                 .setWriteBufferSize(STATE_MEMTABLE_BYTES)
