@@ -56,7 +56,8 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         this.writerId = writerId;
         this.target = target;
         this.owner = new Owner("writer of topic " + target.topic);
-        this.writer = client.openWriter(new WriterOptions(writerId, TRANSACTION_TIMEOUT, REPLY_TIMEOUT));
+        this.writer = client.openWriter(
+                new WriterOptions(writerId, TRANSACTION_TIMEOUT, REPLY_TIMEOUT, WriterLoad.ofTopic(target.topic)));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.streamwright.AutoOffsetReset;
 import io.streamwright.assign.PlannedTask;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.topics.RepartitionPurge;
@@ -17,16 +18,20 @@ import io.streamwright.task.TaskEnvironment;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.input.TaskInput;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.TopologyNode;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -98,7 +103,8 @@ final class TaskFactory {
                 new WriterOptions(
                         settings.applicationId() + "-" + id,
                         Duration.ofMillis(settings.task().transactionTimeoutMs()),
-                        OPEN_TIMEOUT),
+                        OPEN_TIMEOUT,
+                        writerLoad(planned)),
                 membership.get(),
                 restoreProgress,
                 settings.workers().errors());
@@ -119,6 +125,28 @@ final class TaskFactory {
      */
     StandbyTask createStandby(PlannedTask planned, WorkerSupport support) {
         return new StandbyTask(definition(planned), environment(planned, support), taskSettings);
+    }
+
+    private WriterLoad writerLoad(PlannedTask planned) {
+        Set<String> sinkTopics = new HashSet<>();
+        boolean hasDynamicTopics = false;
+        for (TopologyNode node : planned.subTopology().nodes()) {
+            if (node instanceof SinkNode sink) {
+                if (sink.target() instanceof SinkNode.FixedTopic fixed) {
+                    sinkTopics.add(fixed.topic().resolve(settings.applicationId()));
+                } else {
+                    hasDynamicTopics = true;
+                }
+            }
+        }
+        Set<String> changelogs = stores(planned).stream()
+                .filter(TaskStore::writesChangelog)
+                .flatMap(store -> store.changelog().stream())
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
+        // Topics that match a pattern later add tasks, with higher partition numbers.
+        int writers = Math.max(tasks, planned.id().partition() + 1);
+        return new WriterLoad(writers, sinkTopics, changelogs, hasDynamicTopics);
     }
 
     private TaskDefinition definition(PlannedTask planned) {

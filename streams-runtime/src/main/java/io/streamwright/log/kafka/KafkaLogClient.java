@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -50,6 +51,7 @@ final class KafkaLogClient implements LogClient {
     private final KafkaTopics topics;
     private final TopicLimits limits;
     private final GroupSeats seats;
+    private final TransactionEnds ends;
     private final BlockingCalls blockingCalls;
     private final Set<KafkaReader> readers = ConcurrentHashMap.newKeySet();
     private final Set<KafkaWriter> writers = ConcurrentHashMap.newKeySet();
@@ -75,6 +77,7 @@ final class KafkaLogClient implements LogClient {
                 clock);
         this.limits = new TopicLimits(topics);
         this.seats = new GroupSeats(settings, admin, clock);
+        this.ends = new TransactionEnds(admin, clock);
         this.blockingCalls = new BlockingCalls(settings.clientName() + "-calls");
     }
 
@@ -136,7 +139,10 @@ final class KafkaLogClient implements LogClient {
     @Override
     public TransactionalWriter openWriter(WriterOptions options) {
         checkOpen();
-        Map<String, Object> config = settings.producer(options, limits.leastMessageBytes());
+        OptionalInt partitions = limits.partitionsOf(options.load());
+        ProducerSizing sizing = new ProducerSizing(
+                Runtime.getRuntime().maxMemory(), options.load().writers(), partitions, limits.leastMessageBytes());
+        Map<String, Object> config = settings.producer(options, sizing);
         Rights rights = Rights.of(config);
         Producer<byte[], byte[]> producer = make("a producer", () -> new KafkaProducer<byte[], byte[]>(config));
         try {
@@ -151,9 +157,10 @@ final class KafkaLogClient implements LogClient {
                 rights,
                 options,
                 RecordLimits.of(limits, config),
+                new SendWindow(settings.sendWindowBytes(sizing), KafkaLogSettings.maxBlockMs(config)),
                 new OffsetLimits(topics.settings()),
                 blockingCalls,
-                new TransactionEnds(admin, clock),
+                ends,
                 clock);
         writers.removeIf(KafkaWriter::isClosed); // each opening of a transactional id makes another one
         writers.add(writer);

@@ -27,9 +27,21 @@ import org.jspecify.annotations.Nullable;
  */
 record KafkaLogSettings(String address, Map<String, ?> config) {
     private static final int DEFAULT_MAX_REQUEST_BYTES = 1024 * 1024;
-    private static final int DEFAULT_BATCH_BYTES = 16 * 1024;
+
     private static final long DEFAULT_SESSION_TIMEOUT_MS = 45_000;
     private static final long DEFAULT_MAX_BLOCK_MS = 60_000;
+
+    /** Records are invisible until the commit, which sends all batches, so lingering adds no latency. */
+    private static final int LINGER_MS = 100;
+
+    /** A transactional request that meets the end of the previous transaction is retried after this time. */
+    private static final int RETRY_BACKOFF_MS = 20;
+
+    /** A consumer has one fetch in flight per broker, so a resumed or rewound partition waits this long for idle ones. */
+    private static final int INPUT_FETCH_WAIT_MS = 20;
+
+    /** Lets the operating system size a socket buffer; the clients' fixed sizes are smaller than a batch. */
+    private static final int AUTOMATIC_SOCKET_BUFFER = -1;
 
     KafkaLogSettings {
         config = new HashMap<>(config); // may hold nulls
@@ -53,6 +65,10 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         Map<String, Object> settings = clients().loneConsumer(clientName() + "-consumer-" + number, special);
         settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, options.maxPollRecords());
         settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, options.maxPollBytes());
+        settings.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, AUTOMATIC_SOCKET_BUFFER);
+        if (options.purpose() == ReaderOptions.Purpose.INPUT) {
+            settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, INPUT_FETCH_WAIT_MS);
+        }
         return settings;
     }
 
@@ -72,27 +88,54 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
                 member("", Optional.empty()), ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, DEFAULT_SESSION_TIMEOUT_MS));
     }
 
-    /**
-     * Returns the settings of the producer of a transactional id.
-     *
-     * @param leastMessageBytes what the topic takes that takes least. A producer that compresses splits a batch which the broker finds too
-     *     large into such of {@code batch.size}: were that larger, it might make the same one again, without end.
-     */
-    Map<String, Object> producer(WriterOptions options, int leastMessageBytes) {
+    /** Returns the settings of the producer of a transactional id. */
+    Map<String, Object> producer(WriterOptions options, ProducerSizing sizing) {
         Map<String, Object> settings = clients().producer(clientName() + "-" + options.transactionalId() + "-producer");
         settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, options.transactionalId());
         settings.put(
                 ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
                 Math.toIntExact(options.transactionTimeout().toMillis()));
-        long maxBlockMs = number(settings, ProducerConfig.MAX_BLOCK_MS_CONFIG, DEFAULT_MAX_BLOCK_MS);
+
         settings.put(
                 ProducerConfig.MAX_BLOCK_MS_CONFIG,
-                Math.min(maxBlockMs, Math.max(1, options.openTimeout().toMillis())));
-        long batchBytes = number(settings, ProducerConfig.BATCH_SIZE_CONFIG, DEFAULT_BATCH_BYTES);
-        if (compresses(settings) && leastMessageBytes < batchBytes) {
-            settings.put(ProducerConfig.BATCH_SIZE_CONFIG, leastMessageBytes);
+                Math.min(maxBlockMs(settings), Math.max(1, options.openTimeout().toMillis())));
+        settings.putIfAbsent(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, RETRY_BACKOFF_MS);
+        settings.putIfAbsent(ProducerConfig.SEND_BUFFER_CONFIG, AUTOMATIC_SOCKET_BUFFER);
+        // A send window must not wait for a lingering batch, and the client refuses a delivery timeout without room for
+        // it.
+        if (sendWindowBytes(sizing) == SendWindow.UNLIMITED
+                && !settings.containsKey(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG)) {
+            settings.putIfAbsent(ProducerConfig.LINGER_MS_CONFIG, LINGER_MS);
         }
+        sizeBuffers(settings, sizing);
         return settings;
+    }
+
+    private static void sizeBuffers(Map<String, Object> producer, ProducerSizing sizing) {
+        long bufferBytes = number(producer, ProducerConfig.BUFFER_MEMORY_CONFIG, sizing.shareBytes());
+        int defaultBatchBytes = Math.min(sizing.batchBytes(bufferBytes), maxRequestBytes(producer));
+        producer.putIfAbsent(ProducerConfig.BATCH_SIZE_CONFIG, defaultBatchBytes);
+        long batchBytes = number(producer, ProducerConfig.BATCH_SIZE_CONFIG, defaultBatchBytes);
+        if (compresses(producer) && sizing.maxMessageBytes() < batchBytes) {
+            // The producer splits a refused batch by batch.size, and might otherwise build the same batch for ever.
+            producer.put(ProducerConfig.BATCH_SIZE_CONFIG, sizing.maxMessageBytes());
+        }
+        producer.putIfAbsent(
+                ProducerConfig.BUFFER_MEMORY_CONFIG,
+                Math.max(bufferBytes, Math.max(batchBytes, maxRequestBytes(producer))));
+    }
+
+    /** Returns the size of a producer's {@link SendWindow}. */
+    long sendWindowBytes(ProducerSizing sizing) {
+        Map<String, Object> configured = clients().producer(clientName());
+        boolean bufferIsTheBound = configured.containsKey(ProducerConfig.BUFFER_MEMORY_CONFIG)
+                || sizing.shareBytes() >= maxRequestBytes(configured);
+        return bufferIsTheBound ? SendWindow.UNLIMITED : sizing.shareBytes();
+    }
+
+    /** Returns how long a call of a producer with these settings may block. */
+    static long maxBlockMs(Map<String, Object> producer) {
+        return number(producer, ProducerConfig.MAX_BLOCK_MS_CONFIG, DEFAULT_MAX_BLOCK_MS);
     }
 
     /** Returns how large a request of a producer with these settings may be, in bytes. */

@@ -50,6 +50,7 @@ final class KafkaWriter implements TransactionalWriter {
     private final Rights rights;
     private final Duration transactionTimeout;
     private final RecordLimits limits;
+    private final SendWindow window;
     private final OffsetLimits offsetLimits;
     private final Executor blockingCalls;
     private final TransactionEnds ends;
@@ -78,6 +79,7 @@ final class KafkaWriter implements TransactionalWriter {
             Rights rights,
             WriterOptions options,
             RecordLimits limits,
+            SendWindow window,
             OffsetLimits offsetLimits,
             Executor blockingCalls,
             TransactionEnds ends,
@@ -87,6 +89,7 @@ final class KafkaWriter implements TransactionalWriter {
         this.transactionalId = options.transactionalId();
         this.transactionTimeout = options.transactionTimeout();
         this.limits = limits;
+        this.window = window;
         this.offsetLimits = offsetLimits;
         this.blockingCalls = blockingCalls;
         this.ends = ends;
@@ -120,6 +123,7 @@ final class KafkaWriter implements TransactionalWriter {
                     "a transaction of " + transactionalId + " is open: commit or abort it first");
         }
         transaction = new OpenTransaction();
+        window.reset();
         committed = false;
     }
 
@@ -159,19 +163,22 @@ final class KafkaWriter implements TransactionalWriter {
             throw new IllegalArgumentException(
                     "negative timestamp " + timestamp + " of a record for partition " + partition);
         }
-        limits.check(open, partition, key, value, headers);
+        OpenTransaction.Destination destination = open.destination(partition);
+        if (destination == null) {
+            destination = open.addDestination(
+                    partition, limits.lookUp(open, partition), failure -> refused(open, partition, failure));
+        }
+        long bytes = limits.checkedSize(destination.limit(), partition, key, value, headers);
         try {
             start(open);
-            var unused = producer.send(
-                    new ProducerRecord<>(
-                            partition.topic(), partition.partition(), timestamp, key, value, Arrays.asList(headers)),
-                    (written, failure) -> {
-                        if (failure == null) {
-                            open.acknowledge(partition, written.offset());
-                        } else {
-                            refused(open, partition, failure);
-                        }
-                    });
+            ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(
+                    partition.topic(),
+                    partition.partition(),
+                    timestamp,
+                    key,
+                    value,
+                    headers.length == 0 ? null : Arrays.asList(headers));
+            window.sent(bytes, producer.send(record, destination));
         } catch (RuntimeException failure) {
             refused(open, partition, failure);
         }

@@ -1,10 +1,14 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.log.CommitResult;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionAbortedException;
@@ -13,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One transaction as its writer sees it: what was sent of it and how that went.
  *
- * <p>Owner: the writer; {@link #acknowledge}, {@link #fail} and {@link #outcomeIsUnknown} are called from the producer's thread and
+ * <p>Owner: the writer; {@link Destination#onCompletion}, {@link #fail} and {@link #outcomeIsUnknown} are called from the producer's thread and
  * from those that make its blocking calls, and touch concurrent fields only.
  */
 final class OpenTransaction {
-    private final Map<TopicPartition, Long> nextOffsets = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, Destination> destinations = new HashMap<>();
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     // Volatile: set where the commit is made, read by the owner.
     private volatile boolean outcomeUnknown;
@@ -40,9 +44,16 @@ final class OpenTransaction {
         return startNanos != null && nowNanos - startNanos > nanos;
     }
 
-    /** Takes the answer to a record that was sent. */
-    void acknowledge(TopicPartition partition, long offset) {
-        nextOffsets.merge(partition, offset + 1, Math::max);
+    /** Returns null before the first record for the partition. */
+    @Nullable
+    Destination destination(TopicPartition partition) {
+        return destinations.get(partition);
+    }
+
+    Destination addDestination(TopicPartition partition, TopicLimits.Limit limit, Consumer<Exception> onFailure) {
+        Destination destination = new Destination(limit, onFailure);
+        destinations.put(partition, destination);
+        return destination;
     }
 
     /**
@@ -85,7 +96,41 @@ final class OpenTransaction {
         calls = withLast;
     }
 
+    /** Called after the commit, when no more destinations are added and all records are acknowledged. */
     CommitResult result() {
+        Map<TopicPartition, Long> nextOffsets = new HashMap<>();
+        destinations.forEach((partition, destination) -> {
+            if (destination.nextOffset.get() >= 0) {
+                nextOffsets.put(partition, destination.nextOffset.get());
+            }
+        });
         return new CommitResult(nextOffsets);
+    }
+
+    /** A partition that the transaction writes, and the one callback of all its records. */
+    static final class Destination implements Callback {
+        private final TopicLimits.Limit limit;
+        private final Consumer<Exception> onFailure;
+
+        /** Written only by the producer's thread; negative before the first acknowledgement. */
+        private final AtomicLong nextOffset = new AtomicLong(-1);
+
+        private Destination(TopicLimits.Limit limit, Consumer<Exception> onFailure) {
+            this.limit = limit;
+            this.onFailure = onFailure;
+        }
+
+        TopicLimits.Limit limit() {
+            return limit;
+        }
+
+        @Override
+        public void onCompletion(RecordMetadata written, @Nullable Exception failure) {
+            if (failure == null) {
+                nextOffset.setRelease(Math.max(nextOffset.getPlain(), written.offset() + 1));
+            } else {
+                onFailure.accept(failure);
+            }
+        }
     }
 }

@@ -23,20 +23,13 @@ record RecordLimits(TopicLimits topics, int maxRequestBytes, boolean compresses)
     }
 
     /**
-     * Passes if the record can be written.
+     * Returns the limits of a partition's topic. Any failure but the one below also fails the transaction.
      *
-     * @throws RecordTooLargeException if it is too large; the transaction is as it was
-     * @throws UnknownTopicOrPartitionException if the partition does not exist; the transaction is as it was
+     * @throws UnknownTopicOrPartitionException if the partition does not exist
      */
-    void check(
-            OpenTransaction open,
-            TopicPartition partition,
-            byte @Nullable [] key,
-            byte @Nullable [] value,
-            Header[] headers) {
-        TopicLimits.Limit limit;
+    TopicLimits.Limit lookUp(OpenTransaction open, TopicPartition partition) {
         try {
-            limit = topics.of(partition);
+            return topics.of(partition);
         } catch (UnknownTopicOrPartitionException unknown) {
             throw unknown;
         } catch (RuntimeException failure) {
@@ -44,15 +37,30 @@ record RecordLimits(TopicLimits topics, int maxRequestBytes, boolean compresses)
             open.fail(reason);
             throw reason;
         }
-        if (!compresses) {
+    }
+
+    /**
+     * Returns an upper bound for the bytes that a record adds to a batch.
+     *
+     * @throws RecordTooLargeException if the topic or the producer would refuse the record
+     */
+    long checkedSize(
+            TopicLimits.Limit limit,
+            TopicPartition partition,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            Header[] headers) {
+        long bytes = RecordSize.upperBound(key, value, headers);
+        if (!compresses && bytes > limit.maxMessageBytes()) {
             limit.check(partition, key, value, headers);
         }
-        long bytes = RecordSize.upperBound(key, value, headers);
+
         if (bytes > maxRequestBytes) {
             throw new RecordTooLargeException("record for partition " + partition + " takes up to " + bytes
                     + " bytes, the producer allows max.request.size=" + maxRequestBytes
                     + ": make the record smaller, or raise producer.max.request.size");
         }
+        return bytes - RecordSize.BATCH_HEADER;
     }
 
     void forget(String topic) {

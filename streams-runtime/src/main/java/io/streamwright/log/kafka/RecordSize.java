@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * and headers, each with its length before it. Lengths and differences are zigzag numbers of variable size.
  */
 final class RecordSize {
-    private static final int BATCH_HEADER = 61;
+    static final int BATCH_HEADER = 61;
     private static final int ATTRIBUTES = 1;
     /** What the producer counts for a record beside its key, value and headers, whatever these are. */
     private static final int MAX_RECORD_OVERHEAD = 21;

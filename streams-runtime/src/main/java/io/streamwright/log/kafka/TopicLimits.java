@@ -1,9 +1,13 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.log.WriterLoad;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Header;
@@ -44,6 +48,21 @@ final class TopicLimits {
                     + partition.topic() + " has " + limit.partitions() + " partitions");
         }
         return limit;
+    }
+
+    /** Looks up the topics of a writer, and returns how many partitions it may write; empty if that is not known. */
+    OptionalInt partitionsOf(WriterLoad load) {
+        try {
+            load.changelogs().forEach(topic -> of(new TopicPartition(topic, 0)));
+            int partitions = load.changelogs().size();
+            for (String topic : load.topics()) {
+                partitions += of(new TopicPartition(topic, 0)).partitions();
+            }
+            return load.hasDynamicTopics() ? OptionalInt.empty() : OptionalInt.of(partitions);
+        } catch (UnknownTopicOrPartitionException | InvalidTopicException | AuthorizationException unusable) {
+            // The first record for that topic repeats the lookup and reports the failure.
+            return OptionalInt.empty();
+        }
     }
 
     /** Returns the lowest {@code max.message.bytes} that any topic had when it was looked up; the highest number there is before that. */

@@ -14,6 +14,7 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -184,6 +185,22 @@ final class KafkaFailureTest {
             append(writer, "fits");
             writer.commit().orTimeout(LONG.toSeconds(), TimeUnit.SECONDS).join();
         }
+    }
+
+    @Test
+    void oneOfManyWriters_commitsMoreThanItsShareOfMemory() {
+        WriterLoad crowded = new WriterLoad(10_000, Set.of(name, name + "-missing"), Set.of(), false);
+        TransactionalWriter writer = log.openWriter(new WriterOptions(name, Duration.ofMinutes(1), LONG, crowded));
+        begin(writer, "x".repeat(900_000));
+        for (int i = 0; i < 1000; i++) {
+            append(writer, "x".repeat(200));
+        }
+
+        assertThat(writer.commit()
+                        .orTimeout(LONG.toSeconds(), TimeUnit.SECONDS)
+                        .join()
+                        .nextOffsets())
+                .isEqualTo(Map.of(partition, 1001L));
     }
 
     @Test

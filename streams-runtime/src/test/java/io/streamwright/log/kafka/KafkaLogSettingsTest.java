@@ -8,13 +8,17 @@ import io.streamwright.log.WriterOptions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which settings reach which client. */
 final class KafkaLogSettingsTest {
     private static final WriterOptions WRITER =
             new WriterOptions("app-0_1", Duration.ofSeconds(10), Duration.ofSeconds(5));
-    private static final int ANY_SIZE = Integer.MAX_VALUE;
+    private static final long GIB = 1L << 30;
+    private static final ProducerSizing ANY_SIZE = sizing(4, 5, Integer.MAX_VALUE);
 
     @Test
     void plainSettings_reachTheClientsThatKnowThem() {
@@ -79,11 +83,68 @@ final class KafkaLogSettingsTest {
 
     /** With larger ones, a batch that the broker refuses may be split into itself. */
     @Test
-    void compressedBatches_areNoLargerThanTheTopicsTake() {
-        assertThat(settings(Map.of()).producer(WRITER, 500)).doesNotContainKey("batch.size");
-        KafkaLogSettings compressing = settings(Map.of("compression.type", "lz4"));
-        assertThat(compressing.producer(WRITER, 500)).containsEntry("batch.size", 500);
-        assertThat(compressing.producer(WRITER, ANY_SIZE)).doesNotContainKey("batch.size");
+    void batches_areNoLargerThanTheTopicsTake() {
+        assertThat(settings(Map.of()).producer(WRITER, sizing(4, 5, 500))).containsEntry("batch.size", 500);
+        KafkaLogSettings compressing = settings(Map.of("compression.type", "lz4", "batch.size", 9000));
+        assertThat(compressing.producer(WRITER, sizing(4, 5, 500))).containsEntry("batch.size", 500);
+        assertThat(compressing.producer(WRITER, ANY_SIZE)).containsEntry("batch.size", 9000);
+    }
+
+    @Test
+    void fewTasks_getLargeBatches() {
+        assertThat(settings(Map.of()).producer(WRITER, ANY_SIZE))
+                .containsEntry("batch.size", 256 << 10)
+                .containsEntry("linger.ms", 100)
+                .containsEntry("buffer.memory", 32L << 20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 64, 128, 129, 1000, 10_000})
+    void anyNumberOfTasks_sharesOneBudget_andCanSendTheLargestRecord(int tasks) {
+        ProducerSizing sizing = sizing(tasks, 3, Integer.MAX_VALUE);
+        Map<String, Object> producer = settings(Map.of()).producer(WRITER, sizing);
+        long bufferBytes = (long) producer.get("buffer.memory");
+        long boundBytes = Math.min(bufferBytes, settings(Map.of()).sendWindowBytes(sizing));
+
+        assertThat(tasks * boundBytes).isLessThanOrEqualTo(GIB / 8);
+        assertThat(3L * (int) producer.get("batch.size")).isLessThanOrEqualTo(boundBytes / 2);
+        assertThat(bufferBytes).isGreaterThanOrEqualTo(KafkaLogSettings.maxRequestBytes(producer));
+    }
+
+    @Test
+    void manyOrUnknownPartitions_getSmallerBatches() {
+        assertThat(settings(Map.of()).producer(WRITER, sizing(1, 512, Integer.MAX_VALUE)))
+                .containsEntry("batch.size", 32 << 10);
+        assertThat(settings(Map.of())
+                        .producer(WRITER, new ProducerSizing(GIB, 1, OptionalInt.empty(), Integer.MAX_VALUE)))
+                .containsEntry("batch.size", 16 << 10);
+    }
+
+    @Test
+    void configuredValues_replaceTheTunedDefaults() {
+        Map<String, String> configured = Map.of(
+                "batch.size",
+                "70000",
+                "buffer.memory",
+                "9000000",
+                "retry.backoff.ms",
+                "300",
+                "send.buffer.bytes",
+                "4096");
+        ProducerSizing crowded = sizing(1000, 3, Integer.MAX_VALUE);
+
+        assertThat(settings(configured).producer(WRITER, crowded)).containsAllEntriesOf(configured);
+        assertThat(settings(configured).sendWindowBytes(crowded)).isEqualTo(SendWindow.UNLIMITED);
+    }
+
+    @Test
+    void configuredLimits_areNotContradictedByDefaults() {
+        assertThat(settings(Map.of("delivery.timeout.ms", 30_005, "max.request.size", 1000))
+                        .producer(WRITER, ANY_SIZE))
+                .doesNotContainKey("linger.ms")
+                .containsEntry("batch.size", 1000);
+        assertThat(settings(Map.of("max.request.size", 8 << 20)).producer(WRITER, sizing(64, 3, Integer.MAX_VALUE)))
+                .containsEntry("buffer.memory", 8L << 20);
     }
 
     @Test
@@ -104,6 +165,10 @@ final class KafkaLogSettingsTest {
         assertThat(provider.accepts("memory:1")).isFalse();
         assertThat(provider.accepts("localhost")).isFalse();
         assertThat(provider.accepts("a:1,b")).isFalse();
+    }
+
+    private static ProducerSizing sizing(int tasks, int partitions, int maxMessageBytes) {
+        return new ProducerSizing(GIB, tasks, OptionalInt.of(partitions), maxMessageBytes);
     }
 
     private static KafkaLogSettings settings(Map<String, ?> config) {

@@ -1,0 +1,31 @@
+package io.streamwright.log.kafka;
+
+import java.util.OptionalInt;
+
+/**
+ * Derives the buffer sizes of one producer from a budget for all producers of an application instance.
+ *
+ * @param heapBytes the maximum heap size
+ * @param producers how many producers share the budget
+ * @param partitions how many partitions this producer may write; empty if unknown
+ * @param maxMessageBytes the lowest {@code max.message.bytes} of the topics looked up so far
+ */
+record ProducerSizing(long heapBytes, int producers, OptionalInt partitions, int maxMessageBytes) {
+    private static final long MAX_BUDGET_BYTES = 256L << 20;
+    private static final long MAX_SHARE_BYTES = 32L << 20;
+    private static final int MIN_BATCH_BYTES = 1 << 10;
+    private static final int CLIENT_DEFAULT_BATCH_BYTES = 16 << 10;
+    private static final int MAX_BATCH_BYTES = 256 << 10;
+
+    /** Returns this producer's part of the budget. */
+    long shareBytes() {
+        return Math.min(MAX_SHARE_BYTES, Math.min(MAX_BUDGET_BYTES, heapBytes / 8) / producers);
+    }
+
+    /** A producer allocates each batch in full, so every partition needs room for an open batch and one in flight. */
+    int batchBytes(long bufferBytes) {
+        long fitting = bufferBytes / (2L * Math.max(2, partitions.orElse(0)));
+        int largest = partitions.isPresent() ? MAX_BATCH_BYTES : CLIENT_DEFAULT_BATCH_BYTES;
+        return (int) Math.min(Math.max(MIN_BATCH_BYTES, fitting), Math.min(largest, maxMessageBytes));
+    }
+}

@@ -1,0 +1,52 @@
+package io.streamwright.log.kafka;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.producer.BufferExhaustedException;
+
+/**
+ * Holds the unacknowledged records of a producer to about its share of memory where {@code buffer.memory} cannot: that setting
+ * also limits the size of a record, so it is never below {@code max.request.size}.
+ *
+ * <p>Owner: the writer.
+ */
+final class SendWindow {
+    /** For a producer that {@code buffer.memory} bounds. */
+    static final long UNLIMITED = Long.MAX_VALUE;
+
+    private final long windowBytes;
+    private final long maxBlockMs;
+    private Future<?> endOfLastHalf = CompletableFuture.completedFuture(null);
+    private long bytesInThisHalf;
+
+    SendWindow(long windowBytes, long maxBlockMs) {
+        this.windowBytes = windowBytes;
+        this.maxBlockMs = maxBlockMs;
+    }
+
+    /** Forgets the records of the last transaction. */
+    void reset() {
+        endOfLastHalf = CompletableFuture.completedFuture(null);
+        bytesInThisHalf = 0;
+    }
+
+    /** Counts a record. Whenever half a window is full, waits for the acknowledgement of the half before it. */
+    void sent(long bytes, Future<?> acknowledgement) {
+        bytesInThisHalf += bytes;
+        if (bytesInThisHalf < windowBytes / 2) {
+            return;
+        }
+        try {
+            endOfLastHalf.get(maxBlockMs, TimeUnit.MILLISECONDS);
+        } catch (java.util.concurrent.TimeoutException stalled) {
+            throw new BufferExhaustedException("the broker has not acknowledged records within max.block.ms="
+                    + maxBlockMs + ", and the producer's " + windowBytes + " bytes are used up");
+        } catch (ExecutionException | InterruptedException failure) {
+            throw KafkaFailures.of(failure);
+        }
+        endOfLastHalf = acknowledgement;
+        bytesInThisHalf = 0;
+    }
+}
