@@ -1,17 +1,14 @@
 package io.streamwright.store;
 
 import io.streamwright.log.LogRecord;
-import io.streamwright.store.committed.KeyHash;
+import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.memory.KeyOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.header.Header;
@@ -37,7 +34,9 @@ public final class Overlay implements StoreUpdate.Changes {
 
     private int size;
     /** Built for the first range, kept up to date from then on. */
-    private @Nullable NavigableMap<Bytes, Write> sorted;
+    private @Nullable KeyOrder order;
+    /** The writes by their ids in {@code order}. */
+    private final List<Write> ordered = new ArrayList<>();
 
     private long bytes;
     private boolean frozen;
@@ -53,7 +52,7 @@ public final class Overlay implements StoreUpdate.Changes {
     /** Returns the last write of a key; null if the transaction did not write it. */
     @Nullable
     Write find(Bytes key) {
-        return size == 0 ? null : find(key.get(), KeyHash.of(key.get()));
+        return size == 0 ? null : find(key.get(), KeyBytes.hash(key.get()));
     }
 
     private @Nullable Write find(byte[] key, int hash) {
@@ -66,7 +65,7 @@ public final class Overlay implements StoreUpdate.Changes {
 
     /** Makes this the last write of a key, and the latest of all. */
     void put(Bytes key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
-        int hash = KeyHash.of(key.get());
+        int hash = KeyBytes.hash(key.get());
         Write write = find(key.get(), hash);
         if (write == null) {
             if (++size > buckets.length / 2) {
@@ -75,8 +74,8 @@ public final class Overlay implements StoreUpdate.Changes {
             }
             write = new Write(key, hash);
             addToBucket(write);
-            if (sorted != null) {
-                sorted.put(key, write);
+            if (order != null) {
+                addTo(order, write);
             }
             bytes += key.get().length + BYTES_PER_WRITE;
         } else {
@@ -154,43 +153,44 @@ public final class Overlay implements StoreUpdate.Changes {
     /** Returns the first write in a range, or the last; null if there is none. Costs nothing that depends on the range. */
     @Nullable
     Change nearest(KeyRange range, boolean forward) {
-        if (size == 0) {
-            return null;
-        }
-        NavigableMap<Bytes, Write> part = part(range);
-        Map.Entry<Bytes, Write> nearest = forward ? part.firstEntry() : part.lastEntry();
-        return nearest == null ? null : new Change(nearest.getKey(), nearest.getValue().value);
-    }
-
-    /** Returns the writes in a range as they are now, in the order of iteration. Costs in proportion to the range. */
-    List<Change> slice(KeyRange range, boolean forward) {
-        if (size == 0) {
-            return List.of();
-        }
-        NavigableMap<Bytes, Write> part = part(range);
-        List<Change> changes = new ArrayList<>();
-        for (Write write : (forward ? part : part.descendingMap()).values()) {
-            changes.add(new Change(write.key, write.value));
-        }
-        return changes;
+        List<Change> first = slice(range, forward, 1);
+        return first.isEmpty() ? null : first.get(0);
     }
 
     /** Returns the first key written in a range. */
     Optional<Bytes> first(KeyRange range) {
-        NavigableMap<Bytes, Write> part = size == 0 ? Collections.emptyNavigableMap() : part(range);
-        return part.isEmpty() ? Optional.empty() : Optional.of(part.firstKey());
+        return Optional.ofNullable(nearest(range, true)).map(Change::key);
     }
 
-    private NavigableMap<Bytes, Write> part(KeyRange range) {
-        NavigableMap<Bytes, Write> all = sorted;
-        if (all == null) {
-            all = new TreeMap<>((one, other) -> Arrays.compareUnsigned(one.get(), other.get()));
-            for (Write write = ring.next; write != ring; write = write.next) {
-                all.put(write.key, write);
-            }
-            sorted = all;
+    /** Returns the writes in a range as they are now, in the order of iteration. Costs in proportion to the range. */
+    List<Change> slice(KeyRange range, boolean forward) {
+        return slice(range, forward, Integer.MAX_VALUE);
+    }
+
+    private List<Change> slice(KeyRange range, boolean forward, int maxChanges) {
+        List<Change> changes = new ArrayList<>();
+        if (size > 0) {
+            order().scan(range, forward, id -> {
+                Write write = ordered.get(id);
+                changes.add(new Change(write.key, write.value));
+                return changes.size() < maxChanges;
+            });
         }
-        return range.of(all);
+        return changes;
+    }
+
+    private KeyOrder order() {
+        if (order == null) {
+            KeyOrder built = new KeyOrder(id -> ordered.get(id).key.get());
+            forEachWrite(write -> addTo(built, write));
+            order = built;
+        }
+        return order;
+    }
+
+    private void addTo(KeyOrder index, Write write) {
+        ordered.add(write);
+        index.insert(write.key.get(), ordered.size() - 1);
     }
 
     /**

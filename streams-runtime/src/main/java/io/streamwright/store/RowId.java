@@ -1,6 +1,6 @@
 package io.streamwright.store;
 
-import io.streamwright.store.committed.KeyHash;
+import io.streamwright.store.committed.KeyBytes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ public record RowId(byte[] key) implements Comparable<RowId> {
 
     @Override
     public int hashCode() {
-        return KeyHash.of(key);
+        return KeyBytes.hash(key);
     }
 
     @Override

@@ -280,7 +280,7 @@ public final class TaskStores implements AutoCloseable {
         }
     }
 
-    /** Returns whether {@link #prefetch} is worth calling: a store that is being read is not wholly in memory. */
+    /** Returns whether {@link #prefetch} is worth calling: a store that is being read is large, or partly on disk. */
     public boolean wantsPrefetch() {
         for (OpenStore store : stores.values()) {
             if (store.bytes().prefetcher().isWanted()) {
@@ -291,7 +291,7 @@ public final class TaskStores implements AutoCloseable {
     }
 
     /**
-     * Reads the state of the next input records from disk in one batch. Call it when the previous ones are processed.
+     * Reads the state of the next input records in one batch. Call it when the previous ones are processed.
      *
      * @param recordKeys the records' serialized keys, without null keys
      */

@@ -16,7 +16,6 @@ import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.window.SessionKey;
 import io.streamwright.store.window.WindowsSpec;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -127,7 +126,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
                 layout().rangesOf(keyBytes, ends.fromMs(), ends.toMs()),
                 stored -> ends.contain(layout().timeOf(stored))
                         && SessionKey.startOf(stored.get()) <= latestStartMs
-                        && Arrays.equals(layout().keyOf(stored), keyBytes),
+                        && layout().hasKey(stored, keyBytes),
                 forward);
     }
 

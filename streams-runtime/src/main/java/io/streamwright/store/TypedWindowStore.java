@@ -18,7 +18,6 @@ import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowKey;
 import io.streamwright.store.window.WindowsSpec;
-import java.util.Arrays;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -142,7 +141,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         return new WindowEntries.OfKey<>(
                 name(),
                 open(ground, layout().rangesOf(keyBytes, times.fromMs(), times.toMs()), forward),
-                stored -> times.contain(layout().timeOf(stored)) && Arrays.equals(layout().keyOf(stored), keyBytes),
+                stored -> times.contain(layout().timeOf(stored)) && layout().hasKey(stored, keyBytes),
                 (stored, value) -> layout().timeOf(stored),
                 stored -> ground.serdes().read(stored, shape));
     }

@@ -38,6 +38,10 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
 
     /** Known when the store is open. */
     private @Nullable WindowLayout layout;
+    /** The header that was written last, and its bytes: it is read several times for each record. */
+    private @Nullable WindowHeader writtenHeader;
+
+    private byte @Nullable [] writtenHeaderBytes;
 
     TypedWindows(StoreSpec<?> store, WindowsSpec spec) {
         super(store);
@@ -78,7 +82,8 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
     }
 
     final WindowHeader header(Ground<K, V> ground) {
-        WindowHeader header = WindowHeader.of(ground.bytes().get(WindowHeader.KEY));
+        byte[] stored = ground.bytes().get(WindowHeader.KEY);
+        WindowHeader header = stored == writtenHeaderBytes ? writtenHeader : WindowHeader.of(stored);
         return header == null ? layout().fresh() : header;
     }
 
@@ -114,7 +119,9 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
         long changedMs = ground.serdes().layout().timestamp(row.stored(), bytes.currentTimestamp());
         WindowHeader after = header.after(timeMs, changedMs, spec.form().sequenceOf(windowKey));
         if (!after.equals(header)) {
-            bytes.put(WindowHeader.KEY, after.toBytes());
+            writtenHeader = after;
+            writtenHeaderBytes = after.toBytes();
+            bytes.put(WindowHeader.KEY, writtenHeaderBytes);
         }
         return true;
     }

@@ -32,7 +32,7 @@ public interface CommittedStore {
         return values;
     }
 
-    /** Returns whether {@link #prefetch} can save disk reads. */
+    /** Returns whether {@link #prefetch} can save disk reads or cache misses. */
     default boolean benefitsFromPrefetch() {
         return false;
     }

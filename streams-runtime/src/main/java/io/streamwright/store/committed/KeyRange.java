@@ -71,6 +71,6 @@ public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
 
     /** Returns whether no key can be inside. */
     public boolean isEmpty() {
-        return start != null && end != null && start.compareTo(end) >= 0;
+        return start != null && end != null && KeyBytes.compare(start.get(), 0, start.get().length, end.get()) >= 0;
     }
 }

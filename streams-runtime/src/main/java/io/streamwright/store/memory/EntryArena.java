@@ -1,6 +1,6 @@
 package io.streamwright.store.memory;
 
-import io.streamwright.store.committed.KeyHash;
+import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Space is never reused; the live entries are copied to a new arena instead. Not thread-safe.
  */
-final class EntryArena {
+final class EntryArena implements KeyOrder.Keys {
     /** The address of no entry. Chunk numbers start at 1. */
     static final int NONE = 0;
 
@@ -113,7 +113,8 @@ final class EntryArena {
     }
 
     /** Returns a copy of the key. */
-    byte[] key(int address) {
+    @Override
+    public byte[] key(int address) {
         return Arrays.copyOfRange(chunk(address), keyStart(address), keyEnd(address));
     }
 
@@ -128,9 +129,14 @@ final class EntryArena {
         return valueLength(address) == TOMBSTONE;
     }
 
-    /** Compares the entry's key with another key, as unsigned bytes. */
-    int compareKey(int address, byte[] key) {
-        return Arrays.compareUnsigned(chunk(address), keyStart(address), keyEnd(address), key, 0, key.length);
+    @Override
+    public int compareKey(int address, byte[] key) {
+        return KeyBytes.compare(chunk(address), keyStart(address), keyEnd(address), key);
+    }
+
+    @Override
+    public long head(int address, int prefixBytes) {
+        return KeyBytes.head(chunk(address), keyStart(address) + prefixBytes, keyEnd(address));
     }
 
     boolean isIn(int address, KeyRange range) {
@@ -139,7 +145,7 @@ final class EntryArena {
     }
 
     int keyHash(int address) {
-        return KeyHash.of(chunk(address), keyStart(address), keyEnd(address));
+        return KeyBytes.hash(chunk(address), keyStart(address), keyEnd(address));
     }
 
     int keyLength(int address) {

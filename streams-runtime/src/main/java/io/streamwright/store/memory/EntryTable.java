@@ -1,8 +1,9 @@
 package io.streamwright.store.memory;
 
-import io.streamwright.store.committed.KeyHash;
+import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,9 @@ final class EntryTable {
 
     private int dirtyCount;
     private long dirtyBytes;
+    /** Keeps the compiler from removing the reads of {@link #touch}. */
+    @SuppressWarnings("UnusedVariable")
+    private int touched;
 
     EntryArena arena() {
         return arena;
@@ -40,7 +44,37 @@ final class EntryTable {
 
     /** Returns the address of a key's entry, which may be a tombstone; {@link EntryArena#NONE} if there is none. */
     int find(byte[] key) {
-        return (int) slots[slotOf(key, KeyHash.of(key))];
+        return (int) slots[slotOf(key, KeyBytes.hash(key))];
+    }
+
+    /**
+     * Pulls the entries of some hundred keys into the CPU cache. In these short loops the cache misses overlap; in separate
+     * look-ups each would be waited for.
+     */
+    void touch(List<byte[]> keys) {
+        int[] found = new int[keys.size()];
+        int mask = slots.length - 1;
+        int sum = 0;
+        for (int index = 0; index < found.length; index++) {
+            sum += keys.get(index).length;
+        }
+        for (int index = 0; index < found.length; index++) {
+            found[index] = KeyBytes.hash(keys.get(index));
+        }
+        for (int hash : found) {
+            sum += (int) slots[hash & mask];
+        }
+        for (int index = 0; index < found.length; index++) {
+            int slot = found[index] & mask;
+            while (slots[slot] != 0 && hashIn(slots[slot]) != found[index]) {
+                slot = (slot + 1) & mask;
+            }
+            found[index] = (int) slots[slot];
+        }
+        for (int address : found) {
+            sum += address == EntryArena.NONE ? 0 : arena.keyLength(address);
+        }
+        touched = sum;
     }
 
     /** Returns the slot that holds a key, or the free slot for it. */
@@ -56,7 +90,7 @@ final class EntryTable {
 
     /** Sets a value that has to be written to disk; null deletes the key. */
     void putDirty(byte[] key, byte @Nullable [] value) {
-        int hash = KeyHash.of(key);
+        int hash = KeyBytes.hash(key);
         int slot = slotOf(key, hash);
         int address = (int) slots[slot];
         if (address == EntryArena.NONE) {
@@ -74,7 +108,7 @@ final class EntryTable {
 
     /** Adds a value that was read from disk, unless the table has an entry for the key, which is at least as new. */
     void putClean(byte[] key, byte @Nullable [] value) {
-        int hash = KeyHash.of(key);
+        int hash = KeyBytes.hash(key);
         int slot = slotOf(key, hash);
         if (slots[slot] == 0) {
             insert(slot, hash, key, value);
@@ -181,6 +215,7 @@ final class EntryTable {
     /** Returns a table of the entries that pass a filter. Without a key order, the filter sees the oldest entry first. */
     EntryTable copy(IntPredicate keeps) {
         EntryTable copy = new EntryTable();
+        copy.slots = new long[Math.max(MIN_SLOTS, Integer.highestOneBit(entries))];
         if (order != null) {
             KeyOrder copiedOrder = copy.order();
             order.scan(KeyRange.ALL, true, address -> {

@@ -1,55 +1,55 @@
 package io.streamwright.store.memory;
 
+import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses of entries in key order: a sorted array, cut into blocks so that an insertion moves few elements.
+ * Ids of entries in key order: a sorted array, cut into blocks so that an insertion moves few elements.
+ *
+ * <p>A block covers the keys from its fence up to the next block's fence, so they all share the common prefix of the two
+ * fences. The block keeps the eight bytes after that prefix beside each id. A search compares those heads, and reads an
+ * entry only to break a tie, which avoids most cache misses.
  *
  * <p>Not thread-safe.
  */
-final class KeyOrder {
-    private static final int BLOCK_ENTRIES = 128;
+public final class KeyOrder {
+    private static final int BLOCK_ENTRIES = 64;
+    private static final int BLOCK_BYTES = 128 + BLOCK_ENTRIES * (Integer.BYTES + Long.BYTES);
 
-    private final EntryArena arena;
-    /** No block is empty. */
-    private final List<Block> blocks = new ArrayList<>();
+    private final Keys keys;
+    /** The first block has the empty fence, and is the only one that may be empty. */
+    private final List<Block> blocks = new ArrayList<>(List.of(new Block(new byte[0])));
 
-    KeyOrder(EntryArena arena) {
-        this.arena = arena;
+    public KeyOrder(Keys keys) {
+        this.keys = keys;
     }
 
     /** Adds an entry whose key is greater than all others. */
-    void append(int address) {
-        if (blocks.isEmpty() || blocks.get(blocks.size() - 1).size == BLOCK_ENTRIES) {
-            blocks.add(new Block());
+    void append(int id) {
+        if (blocks.get(blocks.size() - 1).size == BLOCK_ENTRIES) {
+            blocks.add(new Block(keys.key(id)));
+            updateHeads(blocks.size() - 2);
         }
         Block last = blocks.get(blocks.size() - 1);
-        last.insert(last.size, address);
+        last.insert(last.size, id, keys.head(id, last.prefixBytes));
     }
 
     /** Adds an entry whose key is not present. */
-    void insert(byte[] key, int address) {
-        if (blocks.isEmpty()) {
-            append(address);
-            return;
-        }
+    public void insert(byte[] key, int id) {
         int number = blockOf(key);
-        Block block = blocks.get(number);
-        int index = ceiling(block, key);
-        if (block.size == BLOCK_ENTRIES) {
-            Block upper = block.split();
-            blocks.add(number + 1, upper);
-            if (index > block.size) {
-                index -= block.size;
-                block = upper;
-            }
+        if (blocks.get(number).size == BLOCK_ENTRIES) {
+            blocks.add(number + 1, blocks.get(number).split(keys));
+            updateHeads(number);
+            updateHeads(number + 1);
+            number += startsAfter(number + 1, key) ? 0 : 1;
         }
-        block.insert(index, address);
+        Block block = blocks.get(number);
+        block.insert(ceiling(block, key), id, KeyBytes.head(key, block.prefixBytes, key.length));
     }
 
     /** Removes a key that is present. */
@@ -57,46 +57,31 @@ final class KeyOrder {
         int number = blockOf(key);
         Block block = blocks.get(number);
         block.remove(ceiling(block, key));
-        if (block.size == 0) {
+        if (block.size == 0 && number > 0) {
             blocks.remove(number);
+            updateHeads(number - 1);
         }
     }
 
     /** Visits the entries in a range until the visitor returns false; returns whether it accepted them all. */
-    boolean scan(KeyRange range, boolean forward, IntPredicate visitor) {
-        if (blocks.isEmpty()) {
+    public boolean scan(KeyRange range, boolean forward, IntPredicate visitor) {
+        Bytes start = range.start();
+        Bytes end = range.end();
+        if (range.isEmpty()) {
             return true;
         }
-        return forward ? ascend(range.start(), range.end(), visitor) : descend(range.start(), range.end(), visitor);
-    }
-
-    private boolean ascend(@Nullable Bytes start, @Nullable Bytes end, IntPredicate visitor) {
         int first = start == null ? 0 : blockOf(start.get());
-        for (int number = first; number < blocks.size(); number++) {
-            Block block = blocks.get(number);
-            int index = number == first && start != null ? ceiling(block, start.get()) : 0;
-            for (; index < block.size; index++) {
-                if (end != null && arena.compareKey(block.addresses[index], end.get()) >= 0) {
-                    return true;
-                }
-                if (!visitor.test(block.addresses[index])) {
-                    return false;
-                }
-            }
+        int last = blocks.size() - 1;
+        if (end != null && first < last) {
+            last = startsAfter(first + 1, end.get()) ? first : blockOf(end.get());
         }
-        return true;
-    }
-
-    private boolean descend(@Nullable Bytes start, @Nullable Bytes end, IntPredicate visitor) {
-        int last = end == null ? blocks.size() - 1 : blockOf(end.get());
-        for (int number = last; number >= 0; number--) {
+        for (int passed = 0; passed <= last - first; passed++) {
+            int number = forward ? first + passed : last - passed;
             Block block = blocks.get(number);
-            int index = number == last && end != null ? ceiling(block, end.get()) : block.size;
-            while (--index >= 0) {
-                if (start != null && arena.compareKey(block.addresses[index], start.get()) < 0) {
-                    return true;
-                }
-                if (!visitor.test(block.addresses[index])) {
+            int from = number == first && start != null ? ceiling(block, start.get()) : 0;
+            int to = number == last && end != null ? ceiling(block, end.get()) : block.size;
+            for (int step = 0; step < to - from; step++) {
+                if (!visitor.test(block.ids[forward ? from + step : to - 1 - step])) {
                     return false;
                 }
             }
@@ -105,31 +90,55 @@ final class KeyOrder {
     }
 
     long bytes() {
-        return (long) blocks.size() * BLOCK_ENTRIES * Integer.BYTES;
+        return (long) blocks.size() * BLOCK_BYTES;
     }
 
-    /** Returns the last block that starts at or before a key, or the first block if none does. */
+    /** Called when the range that a block covers has changed. */
+    private void updateHeads(int number) {
+        Block block = blocks.get(number);
+        int prefixBytes = number + 1 == blocks.size() ? 0 : Arrays.mismatch(block.fence, blocks.get(number + 1).fence);
+        if (prefixBytes != block.prefixBytes) {
+            block.prefixBytes = prefixBytes;
+            for (int index = 0; index < block.size; index++) {
+                block.heads[index] = keys.head(block.ids[index], prefixBytes);
+            }
+        }
+    }
+
     private int blockOf(byte[] key) {
         int low = 0;
         int high = blocks.size() - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (arena.compareKey(blocks.get(middle).addresses[0], key) <= 0) {
-                low = middle;
-            } else {
+            if (startsAfter(middle, key)) {
                 high = middle - 1;
+            } else {
+                low = middle;
             }
         }
         return low;
     }
 
-    /** Returns the index of the first entry at or after a key; the block's size if there is none. */
+    private boolean startsAfter(int number, byte[] key) {
+        byte[] fence = blocks.get(number).fence;
+        return KeyBytes.compare(fence, 0, fence.length, key) > 0;
+    }
+
+    /** Returns the index of the first entry at or after a key that the block covers; its size if there is none. */
     private int ceiling(Block block, byte[] key) {
+        long head = KeyBytes.head(key, block.prefixBytes, key.length);
+        // A linear pass over a few cache lines beats a binary search, whose loads wait for each other.
         int low = 0;
-        int high = block.size;
+        while (low < block.size && block.heads[low] < head) {
+            low++;
+        }
+        int high = low;
+        while (high < block.size && block.heads[high] == head) {
+            high++;
+        }
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (arena.compareKey(block.addresses[middle], key) < 0) {
+            if (keys.compareKey(block.ids[middle], key) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -138,28 +147,61 @@ final class KeyOrder {
         return low;
     }
 
+    /** Gives access to the entries' keys. */
+    public interface Keys {
+        /** Returns a key in an array that does not change. */
+        byte[] key(int id);
+
+        /** Compares an entry's key with another key, as unsigned bytes. */
+        default int compareKey(int id, byte[] other) {
+            byte[] key = key(id);
+            return KeyBytes.compare(key, 0, key.length, other);
+        }
+
+        /** Returns the {@link KeyBytes#head} of a key after a prefix. */
+        default long head(int id, int prefixBytes) {
+            byte[] key = key(id);
+            return KeyBytes.head(key, prefixBytes, key.length);
+        }
+    }
+
     private static final class Block {
-        private final int[] addresses = new int[BLOCK_ENTRIES];
+        private final byte[] fence;
+        private final long[] heads = new long[BLOCK_ENTRIES];
+        private final int[] ids = new int[BLOCK_ENTRIES];
+        private int prefixBytes;
         private int size;
 
-        void insert(int index, int address) {
-            System.arraycopy(addresses, index, addresses, index + 1, size - index);
-            addresses[index] = address;
+        Block(byte[] fence) {
+            this.fence = fence;
+        }
+
+        void insert(int index, int id, long head) {
+            copy(index, this, index + 1);
+            ids[index] = id;
+            heads[index] = head;
             size++;
         }
 
         void remove(int index) {
+            copy(index + 1, this, index);
             size--;
-            System.arraycopy(addresses, index + 1, addresses, index, size - index);
         }
 
         /** Moves the upper half into a new block. */
-        Block split() {
-            Block upper = new Block();
-            upper.size = size / 2;
-            size -= upper.size;
-            System.arraycopy(addresses, size, upper.addresses, 0, upper.size);
+        Block split(Keys keys) {
+            int middle = size / 2;
+            Block upper = new Block(keys.key(ids[middle]));
+            copy(middle, upper, 0);
+            upper.prefixBytes = prefixBytes;
+            upper.size = size - middle;
+            size = middle;
             return upper;
+        }
+
+        private void copy(int from, Block target, int to) {
+            System.arraycopy(ids, from, target.ids, to, size - from);
+            System.arraycopy(heads, from, target.heads, to, size - from);
         }
     }
 }

@@ -1,10 +1,12 @@
 package io.streamwright.store.memory;
 
+import com.google.common.collect.Lists;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import java.util.Arrays;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ResidentEntries {
     private static final byte[] LOWEST_KEY = {};
     private static final int MIN_COMPACTED_BYTES = 4 << 10;
+    private static final int TOUCHED_KEYS = 256;
     private static final int LOAD_ENTRIES = 512;
     private static final int LOAD_BYTES = 256 << 10;
     /** A store counts as scanned if it had one scan for this many entries since its last eviction. */
@@ -82,12 +85,19 @@ final class ResidentEntries {
     }
 
     /** Applies a commit. */
-    void apply(StoreUpdate update) {
+    void apply(CommitChanges changes) {
+        StoreUpdate update = changes.update();
         update.dropped().ifPresent(range -> {
             compact(address -> !table.arena().isIn(address, range));
             dropped = range;
         });
-        update.changes().forEach((key, value) -> table.putDirty(key.get(), value));
+        int next = 0;
+        for (List<byte[]> keys : Lists.partition(changes.keys(), TOUCHED_KEYS)) {
+            table.touch(keys);
+            for (byte[] key : keys) {
+                table.putDirty(key, changes.values().get(next++));
+            }
+        }
         position = OptionalLong.of(update.position());
         isDirty = true;
         if (table.arena().bytes() > Math.max(MIN_COMPACTED_BYTES, 2 * table.liveBytes())) {

@@ -7,7 +7,6 @@ import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.FlushLimits;
 import io.streamwright.store.committed.StoreUpdate;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +15,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Puts a memory tier in front of the storage of one task: commits go to memory, and reach the disk later in batches.
@@ -100,11 +97,10 @@ public final class TieredStorage implements CommittedStorage {
     public void write(List<StoreUpdate> updates) {
         List<TieredStore> changed =
                 updates.stream().map(update -> named(update.store())).toList();
-        List<StoreUpdate> evaluated = updates.stream().map(this::evaluate).toList();
+        List<CommitChanges> changes = updates.stream().map(CommitChanges::of).toList();
         exclusively(() -> {
-            evaluated.forEach(update -> named(update.store()).prepareChange(update.dropped()));
-            writeBehind.applyWhole(
-                    () -> evaluated.forEach(update -> named(update.store()).apply(update)));
+            updates.forEach(update -> named(update.store()).prepareChange(update.dropped()));
+            writeBehind.applyWhole(() -> changes.forEach(this::apply));
             if (!changed.stream().allMatch(TieredStore::writesBehind)) {
                 writeBehind.writeNow();
             } else if (isFlushDue()) {
@@ -114,22 +110,11 @@ public final class TieredStorage implements CommittedStorage {
         changed.forEach(TieredStore::reclaim);
     }
 
-    /** Collects the changes of an update. Computing them may read the stores or fail, so it precedes the first change. */
-    private StoreUpdate evaluate(StoreUpdate update) {
-        List<Bytes> keys = new ArrayList<>();
-        List<byte @Nullable []> values = new ArrayList<>();
-        update.changes().forEach((key, value) -> {
-            keys.add(key);
-            values.add(value);
-            unflushedBytes += key.get().length + (value == null ? 0L : value.length);
-        });
-        unflushedRecords += keys.size();
-        hasUnloggedChanges |= update.position() == StoreUpdate.NO_POSITION;
-        return new StoreUpdate(update.store(), update.position(), update.dropped(), receiver -> {
-            for (int index = 0; index < keys.size(); index++) {
-                receiver.accept(keys.get(index), values.get(index));
-            }
-        });
+    private void apply(CommitChanges changes) {
+        unflushedBytes += changes.bytes();
+        unflushedRecords += changes.keys().size();
+        hasUnloggedChanges |= changes.update().position() == StoreUpdate.NO_POSITION;
+        named(changes.update().store()).apply(changes);
     }
 
     private boolean isFlushDue() {

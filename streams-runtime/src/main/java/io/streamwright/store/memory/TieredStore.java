@@ -5,7 +5,6 @@ import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
-import io.streamwright.store.committed.StoreUpdate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,6 +28,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     /** Keeps a store well inside an arena's address space, and bounds the pause of an eviction. */
     private static final long MAX_STORE_BYTES = 1L << 30;
 
+    private static final int CPU_CACHE_BYTES = 1 << 20;
     private static final int MISSES_PER_LOAD = 16;
     /** Entries are loaded ahead while less than this fraction of the budget is used. */
     private static final double LOAD_BELOW = 0.75;
@@ -129,7 +129,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     public boolean benefitsFromPrefetch() {
         shared.lock();
         try {
-            return writesBehind() && !resident.isCompleteFrom(null);
+            return writesBehind() && (!resident.isCompleteFrom(null) || accountedBytes > CPU_CACHE_BYTES);
         } finally {
             shared.unlock();
         }
@@ -142,8 +142,10 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         List<byte @Nullable []> values;
         lockForDiskRead();
         try {
+            resident.table().touch(keys);
             for (byte[] key : keys) {
-                if (resident.table().find(key) == EntryArena.NONE && !resident.isCompleteFrom(Bytes.wrap(key))) {
+                if (!resident.isCompleteFrom(Bytes.wrap(key))
+                        && resident.table().find(key) == EntryArena.NONE) {
                     missing.add(Bytes.wrap(key));
                 }
             }
@@ -247,10 +249,10 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     }
 
     /** Applies a commit, after {@link #prepareChange}. Needs the write lock. */
-    void apply(StoreUpdate update) {
+    void apply(CommitChanges changes) {
         version++;
-        hasUnwrittenDrop |= update.dropped().isPresent();
-        resident.apply(update);
+        hasUnwrittenDrop |= changes.update().dropped().isPresent();
+        resident.apply(changes);
         account();
     }
 

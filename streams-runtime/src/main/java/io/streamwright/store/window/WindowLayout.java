@@ -1,10 +1,10 @@
 package io.streamwright.store.window;
 
+import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Bytes;
@@ -121,6 +121,14 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
                 bytes, prefixBytes(bytes), bytes.length - spec.form().suffixBytes());
     }
 
+    /** Returns whether a stored window belongs to a serialized key. */
+    public boolean hasKey(Bytes stored, byte[] key) {
+        byte[] bytes = stored.get();
+        return KeyBytes.compare(
+                        bytes, prefixBytes(bytes), bytes.length - spec.form().suffixBytes(), key)
+                == 0;
+    }
+
     /** Returns the time of a stored window. */
     public long timeOf(Bytes stored) {
         return spec.form().timeOf(stored.get());
@@ -173,7 +181,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
                 ranges.add(new KeyRange(start, end));
             }
         }
-        return Collections.unmodifiableList(ranges);
+        return ranges;
     }
 
     /** Returns where the windows of one key lie, in ascending order; windows of longer keys may lie among them. */
@@ -187,7 +195,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
                     byKey(segment, spec.form().lowest(key, fromMs)),
                     byKey(segment, spec.form().highest(key, toMs))));
         }
-        return Collections.unmodifiableList(ranges);
+        return ranges;
     }
 
     private Bytes byKey(long segment, byte[] rest) {
@@ -215,10 +223,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
     }
 
     private static Bytes inSegment(long segment, byte[] rest) {
-        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES + rest.length)
-                .putLong(segment)
-                .put(rest)
-                .array());
+        return Bytes.wrap(KeyBytes.withPrefix(segment, rest));
     }
 
     /**
