@@ -24,7 +24,8 @@ interface EngineSettingNames {
 
     /**
      * How long a task collects work before it commits; must be less than the transaction timeout, which is
-     * {@code producer.transaction.timeout.ms}. Milliseconds; default 100.
+     * {@code producer.transaction.timeout.ms}. With an interval of at most 100, a worker that has caught up commits earlier. An
+     * overloaded worker may commit up to a second later. Milliseconds; default 100.
      */
     String COMMIT_INTERVAL_MS_CONFIG = "commit.interval.ms";
 

@@ -94,7 +94,7 @@ final class StreamsConfigDef {
                     100,
                     0,
                     LOW,
-                    "How long a task collects work before it commits; 0: one batch of records."),
+                    "How long a task collects work before it commits; 0: one record."),
             classes(
                     StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG,
                     Serde.class,

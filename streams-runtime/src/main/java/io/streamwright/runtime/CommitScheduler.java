@@ -1,18 +1,41 @@
 package io.streamwright.runtime;
 
-import com.google.common.math.LongMath;
+import com.google.common.collect.EvictingQueue;
+import com.google.common.primitives.Longs;
+import io.streamwright.task.Task;
 import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Starts the commits of a worker's tasks when they are due by time.
+ * Starts the commits of a worker's tasks when they are due by time, oldest work first.
+ *
+ * <p>A commit is normally due one commit interval after the transaction's first record. Each task has a transaction of
+ * its own, and a commit costs a broker as much as thousands of records, so the schedule follows the load:
+ *
+ * <ul>
+ *   <li>A worker that has caught up commits early while few commits are in flight. Waiting would only add latency.
+ *   <li>A worker that lags behind the log limits its commit rate. Its latency depends on how fast it catches up.
+ *   <li>The commits in flight are limited, because a saturated broker would finish all of them late.
+ * </ul>
+ *
+ * <p>The limits delay a commit by at most {@link Task#maxCommitDelayMs}.
  *
  * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
  */
 final class CommitScheduler {
+    /** An interval above the default is taken as a request for fewer updates, and is never shortened. */
+    private static final long MAX_INTERVAL_FOR_EARLY_COMMITS_MS = 100;
+
+    private static final int EARLY_COMMITS_PER_TASK_AND_INTERVAL = 5;
+    private static final int MAX_IN_FLIGHT_FOR_EARLY_COMMITS = 2;
+    private static final int COMMITS_PER_INTERVAL_WHILE_LAGGING = 8;
+    private static final int MAX_IN_FLIGHT = 16;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final LongSupplier clockMs;
+
+    /** Start times of the latest commits, oldest first. */
+    private final EvictingQueue<Long> recentStartsMs = EvictingQueue.create(COMMITS_PER_INTERVAL_WHILE_LAGGING);
 
     private long nextDueMs = NEVER;
 
@@ -22,19 +45,9 @@ final class CommitScheduler {
 
     /** Starts the commits that are due, and returns whether there was one. */
     boolean commitDue(List<ScheduledTask> tasks) {
-        long nowMs = clockMs.getAsLong();
         boolean committed = false;
-        nextDueMs = NEVER;
-        for (ScheduledTask scheduled : tasks) {
-            long dueMs = LongMath.saturatedAdd(
-                    scheduled.task().committableSinceMs(), scheduled.task().commitIntervalMs());
-            if (dueMs <= nowMs) {
-                scheduled.commit(nowMs);
-                nowMs = clockMs.getAsLong();
-                committed = true;
-            } else {
-                nextDueMs = Math.min(nextDueMs, dueMs);
-            }
+        while (commitOldestDue(tasks, clockMs.getAsLong())) {
+            committed = true;
         }
         return committed;
     }
@@ -42,5 +55,69 @@ final class CommitScheduler {
     /** Returns when {@link #commitDue} must be called again, unless a task changes before. */
     long nextDueMs() {
         return nextDueMs;
+    }
+
+    private boolean commitOldestDue(List<ScheduledTask> tasks, long nowMs) {
+        Load load = Load.of(tasks);
+        ScheduledTask oldest = null;
+        long oldestSinceMs = NEVER;
+        nextDueMs = NEVER;
+        for (ScheduledTask scheduled : tasks) {
+            long sinceMs = scheduled.task().committableSinceMs();
+            long dueMs = sinceMs == NEVER ? NEVER : dueMs(scheduled, sinceMs, load);
+            nextDueMs = Math.min(nextDueMs, dueMs);
+            if (dueMs <= nowMs && sinceMs < oldestSinceMs) {
+                oldest = scheduled;
+                oldestSinceMs = sinceMs;
+            }
+        }
+        if (oldest == null) {
+            return false;
+        }
+        recentStartsMs.add(nowMs);
+        oldest.commit(nowMs);
+        return true;
+    }
+
+    private long dueMs(ScheduledTask scheduled, long sinceMs, Load load) {
+        long intervalMs = scheduled.task().commitIntervalMs();
+        long regularMs = sinceMs + intervalMs;
+        long latestMs = regularMs + scheduled.task().maxCommitDelayMs();
+        if (load.inFlight() >= MAX_IN_FLIGHT) {
+            return latestMs;
+        }
+        if (load.lagging() && recentStartsMs.remainingCapacity() == 0) {
+            return Longs.constrainToRange(recentStartsMs.element() + intervalMs, regularMs, latestMs);
+        }
+        if (load.caughtUp()
+                && load.inFlight() < MAX_IN_FLIGHT_FOR_EARLY_COMMITS
+                && intervalMs <= MAX_INTERVAL_FOR_EARLY_COMMITS_MS) {
+            return scheduled.commitStartedMs() + intervalMs / EARLY_COMMITS_PER_TASK_AND_INTERVAL;
+        }
+        return regularMs;
+    }
+
+    /**
+     * The load of a worker.
+     *
+     * @param inFlight the number of commits in flight
+     * @param lagging whether a task has input on the log that it has not fetched
+     * @param caughtUp whether no task has input left, fetched or not
+     */
+    private record Load(int inFlight, boolean lagging, boolean caughtUp) {
+        static Load of(List<ScheduledTask> tasks) {
+            int inFlight = 0;
+            boolean lagging = false;
+            boolean queued = false;
+            for (ScheduledTask scheduled : tasks) {
+                Task task = scheduled.task();
+                inFlight += task.isCommitting() ? 1 : 0;
+                if (task.isRunning()) {
+                    lagging |= task.inputs().isLagging();
+                    queued |= task.inputs().queues().nonEmptyCount() > 0;
+                }
+            }
+            return new Load(inFlight, lagging, !lagging && !queued);
+        }
     }
 }

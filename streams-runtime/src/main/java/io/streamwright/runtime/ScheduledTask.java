@@ -2,6 +2,9 @@ package io.streamwright.runtime;
 
 import io.streamwright.metrics.TaskMeter;
 import io.streamwright.task.Task;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task with its worker's accounts of turns, commits and status reports.
@@ -15,6 +18,7 @@ final class ScheduledTask {
     private final Task task;
     private final TaskMeter meter;
 
+    private @Nullable Map<TopicPartition, Long> offsetsAtLastFailure;
     private long overrunMs;
     private long commitStartedMs = Long.MIN_VALUE;
     private long reportDueMs = Long.MIN_VALUE;
@@ -59,6 +63,14 @@ final class ScheduledTask {
     /** Returns when the last scheduled commit started; {@link Long#MIN_VALUE} before the first. */
     long commitStartedMs() {
         return commitStartedMs;
+    }
+
+    /** Notes a failure, and returns whether it is the first since the task's committed offsets last advanced. */
+    boolean noteFailure() {
+        Map<TopicPartition, Long> offsets = task.committedOffsets();
+        boolean first = !offsets.equals(offsetsAtLastFailure);
+        offsetsAtLastFailure = offsets;
+        return first;
     }
 
     /** Makes a status report due. */

@@ -345,7 +345,7 @@ final class Worker {
             return;
         }
         Task task = scheduled.task();
-        task.takeFailure().ifPresent(failure -> judge(task, failure));
+        task.takeFailure().ifPresent(failure -> judge(scheduled, failure));
         if (!task.isClosed()) {
             purge.note(task.id(), task::committedOffsets, nowMs);
         }
@@ -484,15 +484,13 @@ final class Worker {
         return Duration.ofMillis(Math.max(0, deadlineMs - nowMs));
     }
 
-    private void judge(Task task, TaskFailure failure) {
+    private void judge(ScheduledTask scheduled, TaskFailure failure) {
+        Task task = scheduled.task();
         StreamThreadExceptionResponse response = support.judge().judge(failure);
         if (response == StreamThreadExceptionResponse.REPLACE_THREAD && !closing && !task.isClosed()) {
-            LOG.warn(
-                    "task {} tries again in {} ms",
-                    task.id(),
-                    support.settings().retryBackoffMs(),
-                    failure);
-            task.resume(nowMs() + support.settings().retryBackoffMs());
+            long backoffMs = scheduled.noteFailure() ? 0 : support.settings().retryBackoffMs();
+            LOG.warn("task {} tries again in {} ms", task.id(), backoffMs, failure);
+            task.resume(nowMs() + backoffMs);
         }
     }
 
@@ -547,10 +545,10 @@ final class Worker {
 
         @Override
         public void drop(WorkerMessage.Drop message) {
-            Task task = task(message.task());
-            if (task != null) {
-                task.drop();
-                task.takeFailure().ifPresent(failure -> judge(task, failure));
+            ScheduledTask scheduled = tasks.get(message.task());
+            if (scheduled != null) {
+                scheduled.task().drop();
+                scheduled.changed();
             }
         }
 

@@ -1,6 +1,7 @@
 package io.streamwright.task;
 
 import io.streamwright.log.LogRecord;
+import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.store.view.RecordInWork;
 import java.util.Optional;
@@ -25,7 +26,7 @@ final class Cursor implements RecordInWork {
     private @Nullable LogRecord raw;
     private long inputTimestamp = -1;
     private long timestamp = -1;
-    private Headers headers = NO_HEADERS;
+    private @Nullable Record<?, ?> record;
     private @Nullable GraphNode node;
     /** Where what is at work came from, if that is not the source record; null if it is. */
     private @Nullable Elsewhere elsewhere;
@@ -36,7 +37,7 @@ final class Cursor implements RecordInWork {
         this.raw = raw;
         this.inputTimestamp = raw.timestamp();
         this.timestamp = raw.timestamp();
-        this.headers = NO_HEADERS;
+        this.record = null;
         this.elsewhere = null;
     }
 
@@ -53,7 +54,7 @@ final class Cursor implements RecordInWork {
         this.raw = null;
         this.inputTimestamp = timestamp;
         this.timestamp = timestamp;
-        this.headers = NO_HEADERS;
+        this.record = null;
         this.elsewhere = null;
         this.node = null;
     }
@@ -81,11 +82,17 @@ final class Cursor implements RecordInWork {
     /** Returns the headers of the record at work; empty if there is none. */
     @Override
     public Headers headers() {
-        return headers;
+        return record == null ? NO_HEADERS : record.headers();
     }
 
-    void headers(Headers headers) {
-        this.headers = headers;
+    /** Returns the record that the current node was given; null if there is none. */
+    @Nullable
+    Record<?, ?> record() {
+        return record;
+    }
+
+    void record(@Nullable Record<?, ?> record) {
+        this.record = record;
     }
 
     /** Returns the timestamp of the source record, or of the work without one, whatever processors forward meanwhile. */

@@ -20,7 +20,6 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
@@ -90,32 +89,28 @@ final class NodeContext
 
     @Override
     public <K, V> void forward(FixedKeyRecord<K, V> record) {
-        forward(plain(record));
+        forward(record.toRecord());
     }
 
     @Override
     public <K, V> void forward(FixedKeyRecord<K, V> record, @Nullable String childName) {
-        forward(plain(record), childName);
-    }
-
-    private static <K, V> Record<K, V> plain(FixedKeyRecord<K, V> record) {
-        return new Record<>(record.key(), record.value(), record.timestamp(), record.headers());
+        forward(record.toRecord(), childName);
     }
 
     @SuppressWarnings("unchecked") // the graph is untyped; the program's types are checked where it builds the topology
     private void forwardTo(GraphNode[] children, Record<?, ?> record) {
         Cursor cursor = task.cursor();
         long timestamp = cursor.timestamp();
-        Headers headers = cursor.headers();
+        Record<?, ?> before = cursor.record();
         cursor.timestamp(record.timestamp());
-        cursor.headers(record.headers());
+        cursor.record(record);
         for (GraphNode child : children) {
             cursor.moveTo(child);
             child.process((Record<@Nullable Object, @Nullable Object>) record);
         }
         cursor.moveTo(node);
         cursor.timestamp(timestamp);
-        cursor.headers(headers);
+        cursor.record(before);
     }
 
     private void checkAtWork() {

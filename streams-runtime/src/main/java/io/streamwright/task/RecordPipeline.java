@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 final class RecordPipeline implements TransactionParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(RecordPipeline.class);
 
-    /** Records between two checks of the stores' uncommitted size. */
+    /** Records in a prefetch, and between two checks of the stores' uncommitted size. */
     private static final int BATCH_RECORDS = 256;
 
     /**
@@ -156,6 +156,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Returns whether a whole batch was processed and the turn may continue. */
     private boolean processBatch(long nowMs, long deadlineMs, int clockStride) {
+        boolean prefetches = context.stores().wantsPrefetch();
         int checkedQueues = -1;
         int untilClock = clockStride;
         for (int count = 0; count < BATCH_RECORDS; count++) {
@@ -168,6 +169,9 @@ final class RecordPipeline implements TransactionParticipant {
             InputQueue queue = queues.earliest();
             if (queue == null) {
                 return false;
+            }
+            if (prefetches && !queue.hasLookedAhead()) {
+                context.stores().prefetch(queue.lookAhead(BATCH_RECORDS));
             }
             processNext(queue);
             records++;

@@ -55,7 +55,7 @@ final class SourceStep extends GraphNode implements InputSource {
     public @Nullable InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime) {
         task.cursor().enterRecord(partition, record);
         task.cursor().moveTo(this);
-        Headers headers = new RecordHeaders(record.headers());
+        Headers headers = record.headers().length == 0 ? new RecordHeaders() : new RecordHeaders(record.headers());
         InputFormat part = keys;
         Object key;
         Object value;
@@ -123,7 +123,7 @@ final class SourceStep extends GraphNode implements InputSource {
     @Override
     public void process(Record<@Nullable Object, @Nullable Object> record) {
         Cursor cursor = task.cursor();
-        cursor.headers(record.headers());
+        cursor.record(record);
         for (GraphNode child : children()) {
             cursor.moveTo(child);
             child.process(record);

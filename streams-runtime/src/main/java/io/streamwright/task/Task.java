@@ -54,6 +54,7 @@ public final class Task {
     /** The longest backoff that a closing task waits for. The id's next owner resolves an abandoned transaction. */
     private static final long MAX_BACKOFF_WHILE_CLOSING_MS = 5_000;
 
+    private static final long MAX_COMMIT_DELAY_MS = 1_000;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final TaskId id;
@@ -265,6 +266,11 @@ public final class Task {
 
     public long commitIntervalMs() {
         return commitIntervalMs;
+    }
+
+    /** Returns how long a due commit may be put off, which leaves most of the time until the transaction timeout. */
+    public long maxCommitDelayMs() {
+        return Math.min(MAX_COMMIT_DELAY_MS, Math.max(0, settings.transactionTimeoutMs() - commitIntervalMs) / 4);
     }
 
     /** Rolls back all work since the last commit. No commit may be in flight. */

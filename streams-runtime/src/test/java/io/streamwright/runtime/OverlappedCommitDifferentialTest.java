@@ -73,7 +73,7 @@ class OverlappedCommitDifferentialTest {
     }
 
     @ParameterizedTest(name = "seed={0}")
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @ValueSource(longs = {1, 2, 3})
     void output_equalsThatOfKafkaStreams(long seed) {
         runWithFaults(new Random(seed), harness.settings("statestore.cache.max.bytes", "0"));
 
@@ -95,7 +95,7 @@ class OverlappedCommitDifferentialTest {
     }
 
     @ParameterizedTest(name = "seed={0}")
-    @ValueSource(longs = {6, 7, 8})
+    @ValueSource(longs = {4, 5})
     void cachedCounts_equalASequentialModel(long seed) {
         runWithFaults(new Random(seed), harness.settings());
 

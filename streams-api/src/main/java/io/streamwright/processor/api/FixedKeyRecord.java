@@ -1,7 +1,6 @@
 package io.streamwright.processor.api;
 
 import io.streamwright.errors.StreamsException;
-import java.util.Objects;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
@@ -16,19 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullable Object> {
 
-    private final K key;
-    private final V value;
-    private final long timestamp;
-    private final Headers headers;
+    private final Record<K, V> record;
 
-    private FixedKeyRecord(K key, V value, long timestamp, Headers headers) {
-        if (timestamp < 0) {
-            throw new StreamsException("record with timestamp " + timestamp + ": a timestamp must be 0 or later");
-        }
-        this.key = key;
-        this.value = value;
-        this.timestamp = timestamp;
-        this.headers = headers;
+    private FixedKeyRecord(Record<K, V> record) {
+        this.record = record;
     }
 
     /**
@@ -39,32 +29,32 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyRecord<K, V> of(
             Record<K, V> record) {
-        return new FixedKeyRecord<>(record.key(), record.value(), record.timestamp(), record.headers());
+        return new FixedKeyRecord<>(record);
     }
 
     /** Returns the key. */
     public K key() {
-        return key;
+        return record.key();
     }
 
     /** Returns the value. */
     public V value() {
-        return value;
+        return record.value();
     }
 
     /** Returns the timestamp, in milliseconds since the epoch; not negative. */
     public long timestamp() {
-        return timestamp;
+        return record.timestamp();
     }
 
     /** Returns the headers, to look at or to change. */
     public Headers headers() {
-        return headers;
+        return record.headers();
     }
 
     /** Returns a record that differs in the value; the headers are copied. */
     public <NewV extends @Nullable Object> FixedKeyRecord<K, NewV> withValue(NewV value) {
-        return new FixedKeyRecord<>(key, value, timestamp, HeaderCopies.copy(headers));
+        return new FixedKeyRecord<>(record.withValue(value));
     }
 
     /**
@@ -74,32 +64,32 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
      * @throws StreamsException if the timestamp is negative
      */
     public FixedKeyRecord<K, V> withTimestamp(long timestamp) {
-        return new FixedKeyRecord<>(key, value, timestamp, HeaderCopies.copy(headers));
+        return new FixedKeyRecord<>(record.withTimestamp(timestamp));
     }
 
     /** Returns a record that differs in the headers, which are copied. */
     public FixedKeyRecord<K, V> withHeaders(Headers headers) {
-        return new FixedKeyRecord<>(key, value, timestamp, HeaderCopies.copy(headers));
+        return new FixedKeyRecord<>(record.withHeaders(headers));
+    }
+
+    /** Returns a {@link Record} with the same content; the headers are copied. */
+    public Record<K, V> toRecord() {
+        return record.withValue(record.value());
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return this == other
-                || (other instanceof FixedKeyRecord<?, ?> that
-                        && timestamp == that.timestamp
-                        && Objects.equals(key, that.key)
-                        && Objects.equals(value, that.value)
-                        && headers.equals(that.headers));
+        return other instanceof FixedKeyRecord<?, ?> that && record.equals(that.record);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(key, value, timestamp, headers);
+        return record.hashCode();
     }
 
     @Override
     public String toString() {
-        return "FixedKeyRecord{key=" + key + ", value=" + value + ", timestamp=" + timestamp + ", headers=" + headers
-                + "}";
+        return "FixedKeyRecord{key=" + key() + ", value=" + value() + ", timestamp=" + timestamp() + ", headers="
+                + headers() + "}";
     }
 }

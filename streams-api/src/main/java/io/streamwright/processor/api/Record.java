@@ -3,6 +3,7 @@ package io.streamwright.processor.api;
 import io.streamwright.errors.StreamsException;
 import java.util.Objects;
 import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,9 @@ public class Record<K extends @Nullable Object, V extends @Nullable Object> impl
     private final K key;
     private final V value;
     private final long timestamp;
-    private final Headers headers;
+
+    /** Null while empty and never asked for: most records have no headers, and each operator creates a record. */
+    private @Nullable Headers headers;
 
     /**
      * Makes a record.
@@ -37,7 +40,7 @@ public class Record<K extends @Nullable Object, V extends @Nullable Object> impl
         this.key = key;
         this.value = value;
         this.timestamp = timestamp;
-        this.headers = HeaderCopies.copy(headers);
+        this.headers = headers == null || headers.toArray().length == 0 ? null : new RecordHeaders(headers);
     }
 
     /**
@@ -70,6 +73,9 @@ public class Record<K extends @Nullable Object, V extends @Nullable Object> impl
     /** Returns the headers, to look at or to change. */
     @Override
     public Headers headers() {
+        if (headers == null) {
+            headers = new RecordHeaders();
+        }
         return headers;
     }
 
@@ -105,16 +111,16 @@ public class Record<K extends @Nullable Object, V extends @Nullable Object> impl
                         && timestamp == that.timestamp
                         && Objects.equals(key, that.key)
                         && Objects.equals(value, that.value)
-                        && headers.equals(that.headers));
+                        && headers().equals(that.headers()));
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(key, value, timestamp, headers);
+        return Objects.hash(key, value, timestamp, headers());
     }
 
     @Override
     public String toString() {
-        return "Record{key=" + key + ", value=" + value + ", timestamp=" + timestamp + ", headers=" + headers + "}";
+        return "Record{key=" + key + ", value=" + value + ", timestamp=" + timestamp + ", headers=" + headers() + "}";
     }
 }

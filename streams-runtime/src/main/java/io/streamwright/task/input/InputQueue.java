@@ -4,6 +4,7 @@ import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,10 @@ public final class InputQueue {
     private int nextInFirst;
     private long bytes;
     private int size;
+
+    /** How many of the next records {@link #lookAhead} has passed. */
+    private int lookedAhead;
+
     private @Nullable InputRecord head;
     private long partitionTime;
     private long fetchedOffset;
@@ -56,6 +61,7 @@ public final class InputQueue {
         bytes = 0;
         nextInFirst = 0;
         size = 0;
+        lookedAhead = 0;
         head = null;
         fetchedOffset = offset;
         this.partitionTime = partitionTime;
@@ -113,6 +119,29 @@ public final class InputQueue {
         return taken;
     }
 
+    /** Returns whether {@link #lookAhead} has passed the next record. */
+    public boolean hasLookedAhead() {
+        return lookedAhead > 0;
+    }
+
+    /** Returns the serialized keys of the next records, without null keys. */
+    public List<byte[]> lookAhead(int maxRecords) {
+        lookedAhead = Math.min(size, maxRecords);
+        List<byte[]> keys = new ArrayList<>(lookedAhead);
+        Iterator<Batch> batches = fetched.iterator();
+        int start = nextInFirst;
+        for (int left = lookedAhead; left > 0; start = 0) {
+            List<LogRecord> records = batches.next().records();
+            for (int index = start; index < records.size() && left > 0; index++, left--) {
+                byte[] key = records.get(index).key();
+                if (key != null) {
+                    keys.add(key);
+                }
+            }
+        }
+        return keys;
+    }
+
     /** Returns the offset to commit: everything before it is processed, or is no record. */
     public long consumedOffset() {
         return size > 0 ? first().offset() : fetchedOffset;
@@ -124,6 +153,7 @@ public final class InputQueue {
 
     private void drop() {
         size--;
+        lookedAhead = Math.max(0, lookedAhead - 1);
         if (++nextInFirst == firstBatch.size()) {
             bytes -= fetched.remove().bytes();
             firstBatch = fetched.isEmpty() ? List.of() : fetched.element().records();

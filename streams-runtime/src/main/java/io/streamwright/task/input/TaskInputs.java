@@ -30,7 +30,6 @@ public final class TaskInputs {
     private final int maxBufferedRecords;
     private final Map<TopicPartition, Long> lost = new HashMap<>();
 
-    /** Partitions that had more records on the log at their last fetch. */
     private final Set<TopicPartition> lagging = new HashSet<>();
 
     public TaskInputs(
@@ -79,9 +78,9 @@ public final class TaskInputs {
         return queue.bytes() - bytesBefore;
     }
 
-    /** Returns whether no record is queued or known to wait on the log. */
-    public boolean isCaughtUp() {
-        return lagging.isEmpty() && queues.nonEmptyCount() == 0;
+    /** Returns whether a partition had more records on the log at its last fetch. */
+    public boolean isLagging() {
+        return !lagging.isEmpty();
     }
 
     /** Returns whether a record is queued and no partition has to be waited for. */

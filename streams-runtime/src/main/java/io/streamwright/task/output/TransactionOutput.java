@@ -87,11 +87,14 @@ public final class TransactionOutput implements Output {
             byte @Nullable [] key,
             byte @Nullable [] value,
             Header[] headers) {
-        KafkaException unknown = lookUp(topic);
-        if (unknown != null) {
-            return unknown;
+        OutputTopic target = known(topic);
+        if (target == null) {
+            KafkaException unknown = lookUp(topic);
+            if (unknown != null) {
+                return unknown;
+            }
+            target = required(topic);
         }
-        OutputTopic target = required(topic);
         if (partition != null && !target.hasPartition(partition)) {
             return new InvalidPartitionsException("partition " + partition + " was chosen of topic " + topic
                     + ", which has partitions 0 to " + (target.partitionCount() - 1));

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,43 @@ class InputQueuesTest {
     private static final TopicPartition RIGHT = new TopicPartition("right", 0);
 
     private final Map<TopicPartition, Long> lag = new HashMap<>();
+
+    @Test
+    void recordsBeyondTheByteLimit_areLeftToBeFetchedAgain() {
+        InputQueue left = queues(0).queue(LEFT);
+        LogRecord first = record(0, 1);
+
+        long next = left.add(new FetchedRecords(LEFT, List.of(first, record(4, 2)), 6), 1);
+
+        assertThat(next).isEqualTo(4);
+        assertThat(left.bytes()).isEqualTo(RecordBytes.of(first));
+        left.peek();
+        left.take();
+        assertThat(left.consumedOffset()).isEqualTo(4);
+        assertThat(left.bytes()).isZero();
+    }
+
+    @Test
+    void lookAhead_spansBatches_skipsNullKeys_andLastsUntilItsRecordsAreTaken() {
+        InputQueue left = queues(0).queue(LEFT);
+        List<LogRecord> records = IntStream.range(0, 5)
+                .mapToObj(index -> new LogRecord(
+                        index, 1, index == 2 ? null : new byte[] {(byte) index}, null, LogRecord.NO_HEADERS))
+                .toList();
+        left.add(new FetchedRecords(LEFT, records.subList(0, 2), 2), Long.MAX_VALUE);
+        left.add(new FetchedRecords(LEFT, records.subList(2, 5), 5), Long.MAX_VALUE);
+        left.peek();
+        left.take();
+
+        assertThat(left.lookAhead(3)).containsExactly(new byte[] {1}, new byte[] {3});
+
+        for (int taken = 0; taken < 3; taken++) {
+            assertThat(left.hasLookedAhead()).isTrue();
+            left.peek();
+            left.take();
+        }
+        assertThat(left.hasLookedAhead()).isFalse();
+    }
 
     @Test
     void recordWithSmallestTimestamp_isTakenFirst() {

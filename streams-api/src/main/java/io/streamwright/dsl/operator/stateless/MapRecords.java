@@ -47,6 +47,6 @@ public final class MapRecords<
         KeyValue<? extends KOut, ? extends VOut> made = Objects.requireNonNull(
                 mapper.apply(record.key(), record.value()),
                 "a mapper of map() returned null: return a pair, and filter records that are not wanted");
-        context().forward(new Record<KOut, VOut>(made.key, made.value, record.timestamp(), record.headers()));
+        context().forward(record.<KOut>withKey(made.key).<VOut>withValue(made.value));
     }
 }
