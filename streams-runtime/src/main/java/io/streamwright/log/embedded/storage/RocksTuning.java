@@ -46,6 +46,8 @@ final class RocksTuning implements AutoCloseable {
                 .setDbWriteBufferSize(ALL_MEMTABLES_BYTES)
                 .setMaxTotalWalSize(MAX_WAL_BYTES)
                 .setWalBytesPerSync(WAL_BYTES_PER_SYNC)
+                // Blob files are read in order, and only the kernel reads ahead in them.
+                .setAdviseRandomOnOpen(false)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(KEPT_INFO_LOGS)
                 .setStatsDumpPeriodSec(0);
