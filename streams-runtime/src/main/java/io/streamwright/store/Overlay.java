@@ -37,6 +37,8 @@ public final class Overlay implements StoreUpdate.Changes {
     private @Nullable KeyOrder order;
     /** The writes by their ids in {@code order}. */
     private final List<Write> ordered = new ArrayList<>();
+    /** Their keys, which a search reaches from here with fewer cache misses. */
+    private final List<byte[]> orderedKeys = new ArrayList<>();
 
     private long bytes;
     private boolean frozen;
@@ -181,7 +183,7 @@ public final class Overlay implements StoreUpdate.Changes {
 
     private KeyOrder order() {
         if (order == null) {
-            KeyOrder built = new KeyOrder(id -> ordered.get(id).key.get());
+            KeyOrder built = new KeyOrder(orderedKeys::get);
             forEachWrite(write -> addTo(built, write));
             order = built;
         }
@@ -190,6 +192,7 @@ public final class Overlay implements StoreUpdate.Changes {
 
     private void addTo(KeyOrder index, Write write) {
         ordered.add(write);
+        orderedKeys.add(write.key.get());
         index.insert(write.key.get(), ordered.size() - 1);
     }
 

@@ -8,6 +8,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.store.Overlay.Change;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedStore;
+import io.streamwright.store.committed.CopiedEntries;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.recency.Recency;
@@ -44,6 +45,7 @@ public class TransactionalStore implements StoreBytes {
     private @Nullable Overlay committing;
 
     private @Nullable Follower follower;
+    private long generation;
     private boolean closed;
 
     /** What is derived from a store's content, and so has to follow where it goes back. Owner: as the store. */
@@ -80,15 +82,14 @@ public class TransactionalStore implements StoreBytes {
     public byte @Nullable [] get(Bytes key) {
         check();
         Overlay.Write write = open.find(key);
+        return write != null ? write.value() : valueBeforeOpen(key);
+    }
+
+    /** Returns the value that a key had when the open transaction began. */
+    byte @Nullable [] valueBeforeOpen(Bytes key) {
+        Overlay.Write write = committing == null ? null : committing.find(key);
         if (write != null) {
             return write.value();
-        }
-        Overlay decided = committing;
-        if (decided != null) {
-            write = decided.find(key);
-            if (write != null) {
-                return write.value();
-            }
         }
         prefetcher.read(key);
         return committedValue(key);
@@ -153,7 +154,21 @@ public class TransactionalStore implements StoreBytes {
             List<Change> older = committing == null ? List.of() : committing.slice(range, forward);
             changes = MergedIterator.merge(older, open.slice(range, forward), forward);
         }
-        BytesIterator base = committed.iterate(range, forward);
+        return track(changes, committed.iterate(range, forward), forward);
+    }
+
+    /** Iterates over the open transaction's writes alone, for a caller that knows that nothing older matters. */
+    MergedIterator iterateOpen(KeyRange range, boolean forward) {
+        check();
+        return track(open.slice(range, forward), CopiedEntries.none(), forward);
+    }
+
+    /** Returns a number that changes whenever {@link #valueBeforeOpen} may have. */
+    long generation() {
+        return generation;
+    }
+
+    private MergedIterator track(List<Change> changes, BytesIterator base, boolean forward) {
         MergedIterator iterator = new MergedIterator(changes, base, forward, iterators::remove);
         iterators.add(iterator);
         return iterator;
@@ -275,6 +290,7 @@ public class TransactionalStore implements StoreBytes {
 
     /** Makes the open transaction the committing one. */
     void seal() {
+        generation++;
         committing = open;
         open = new Overlay(open.size());
     }
@@ -295,6 +311,7 @@ public class TransactionalStore implements StoreBytes {
     /** Called after a restore has changed the committed entries. */
     void afterRestore() {
 
+        generation++;
         if (follower != null) {
             follower.restored();
         }
@@ -314,6 +331,7 @@ public class TransactionalStore implements StoreBytes {
                 });
             }
         }
+        generation++;
         open = new Overlay();
         committing = null;
     }

@@ -123,6 +123,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         Times ends = times(ground, earliestEndMs, Long.MAX_VALUE);
         return entries(
                 ground,
+                ends,
                 layout().rangesOf(keyBytes, ends.fromMs(), ends.toMs()),
                 stored -> ends.contain(layout().timeOf(stored))
                         && SessionKey.startOf(stored.get()) <= latestStartMs
@@ -159,6 +160,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         Times ends = times(ground, earliestEndMs, Long.MAX_VALUE);
         return entries(
                 ground,
+                ends,
                 layout().ranges(keys.first(), keys.last(), ends.fromMs(), ends.toMs()),
                 stored -> ends.contain(layout().timeOf(stored))
                         && SessionKey.startOf(stored.get()) <= latestStartMs
@@ -172,16 +174,17 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         Times ends = times(ground, earliestSessionEndTime, latestSessionEndTime);
         return entries(
                 ground,
+                ends,
                 layout().ranges(null, null, ends.fromMs(), ends.toMs()),
                 stored -> ends.contain(layout().timeOf(stored)),
                 true);
     }
 
     private KeyValueIterator<Windowed<K>, S> entries(
-            Ground<K, V> ground, List<KeyRange> ranges, Predicate<Bytes> inside, boolean forward) {
+            Ground<K, V> ground, Times ends, List<KeyRange> ranges, Predicate<Bytes> inside, boolean forward) {
         return new WindowEntries<>(
                 name(),
-                open(ground, ranges, forward),
+                open(ground, ends, ranges, forward),
                 inside,
                 (stored, value) -> new Windowed<>(
                         readKey(ground, stored, value),

@@ -140,7 +140,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         Times times = times(ground, timeFrom, timeTo);
         return new WindowEntries.OfKey<>(
                 name(),
-                open(ground, layout().rangesOf(keyBytes, times.fromMs(), times.toMs()), forward),
+                open(ground, times, layout().rangesOf(keyBytes, times.fromMs(), times.toMs()), forward),
                 stored -> times.contain(layout().timeOf(stored)) && layout().hasKey(stored, keyBytes),
                 (stored, value) -> layout().timeOf(stored),
                 stored -> ground.serdes().read(stored, shape));
@@ -184,7 +184,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         Times times = times(ground, timeFrom, timeTo);
         return new WindowEntries<>(
                 name(),
-                open(ground, layout().ranges(keys.first(), keys.last(), times.fromMs(), times.toMs()), forward),
+                open(ground, times, layout().ranges(keys.first(), keys.last(), times.fromMs(), times.toMs()), forward),
                 stored -> times.contain(layout().timeOf(stored)) && keys.contain(layout().keyOf(stored)),
                 (stored, value) -> windowed(ground, stored, value),
                 stored -> ground.serdes().read(stored, shape));

@@ -42,6 +42,10 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
     private @Nullable WindowHeader writtenHeader;
 
     private byte @Nullable [] writtenHeaderBytes;
+    /** The time of the latest window before the open transaction, and the generation in which that was read. */
+    private long earlierWindowsMs;
+
+    private long earlierWindowsGeneration = -1;
 
     TypedWindows(StoreSpec<?> store, WindowsSpec spec) {
         super(store);
@@ -50,6 +54,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
 
     @Override
     protected void opened(StoreBytes bytes) {
+        earlierWindowsGeneration = -1;
         layout = WindowKeys.in(bytes, spec).layout();
     }
 
@@ -140,13 +145,26 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
     }
 
     /** Opens all ranges now, so that the iterator sees the store as it is now. */
-    final List<StoreIterator> open(Ground<K, V> ground, List<KeyRange> ascending, boolean forward) {
-        List<StoreIterator> opened = new ArrayList<>();
+    final List<StoreIterator> open(Ground<K, V> ground, Times times, List<KeyRange> ascending, boolean forward) {
+        List<StoreIterator> opened = new ArrayList<>(ascending.size());
         for (int index = 0; index < ascending.size(); index++) {
             KeyRange range = ascending.get(forward ? index : ascending.size() - 1 - index);
-            opened.add(ground.bytes().iterate(range, forward));
+            // While a backlog is processed, a transaction spans much event time, and most searches stay within it.
+            opened.add(
+                    ground.bytes() instanceof TransactionalStore store && times.fromMs > earlierWindowsMs(store)
+                            ? store.iterateOpen(range, forward)
+                            : ground.bytes().iterate(range, forward));
         }
         return opened;
+    }
+
+    private long earlierWindowsMs(TransactionalStore store) {
+        if (earlierWindowsGeneration != store.generation()) {
+            WindowHeader header = WindowHeader.of(store.valueBeforeOpen(WindowHeader.KEY));
+            earlierWindowsMs = (header == null ? layout().fresh() : header).observedMs();
+            earlierWindowsGeneration = store.generation();
+        }
+        return earlierWindowsMs;
     }
 
     final K readKey(Ground<K, V> ground, Bytes stored, byte[] value) {

@@ -17,6 +17,11 @@ public final class CopiedEntries implements BytesIterator {
         this.entries = entries;
     }
 
+    /** Returns an iterator without entries. */
+    public static CopiedEntries none() {
+        return new CopiedEntries(List.of());
+    }
+
     /** Copies what is left of an iterator, which ends behind its last entry and stays open. */
     public static CopiedEntries of(BytesIterator rest) {
         List<Entry> entries = new ArrayList<>();

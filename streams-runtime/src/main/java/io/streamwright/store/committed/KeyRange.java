@@ -1,7 +1,9 @@
 package io.streamwright.store.committed;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.NavigableMap;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,21 @@ public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
     /** Returns whether a key is inside. */
     boolean contains(Bytes key) {
         return (start == null || start.compareTo(key) <= 0) && (end == null || key.compareTo(end) < 0);
+    }
+
+    /** Returns the ranges of all other keys, in ascending order. */
+    public List<KeyRange> complement() {
+        if (isEmpty()) {
+            return List.of(ALL);
+        }
+        List<KeyRange> others = new ArrayList<>();
+        if (start != null) {
+            others.add(new KeyRange(null, start));
+        }
+        if (end != null) {
+            others.add(new KeyRange(end, null));
+        }
+        return others;
     }
 
     /** Returns whether the bounds of another range lie within these. */

@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -139,9 +140,14 @@ final class EntryArena implements KeyOrder.Keys {
         return KeyBytes.head(chunk(address), keyStart(address) + prefixBytes, keyEnd(address));
     }
 
-    boolean isIn(int address, KeyRange range) {
-        return (range.start() == null || compareKey(address, range.start().get()) >= 0)
-                && (range.end() == null || compareKey(address, range.end().get()) < 0);
+    boolean isIn(int address, List<KeyRange> ranges) {
+        for (KeyRange range : ranges) {
+            if ((range.start() == null || compareKey(address, range.start().get()) >= 0)
+                    && (range.end() == null || compareKey(address, range.end().get()) < 0)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     int keyHash(int address) {

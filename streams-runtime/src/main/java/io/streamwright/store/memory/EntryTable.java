@@ -214,22 +214,33 @@ final class EntryTable {
 
     /** Returns a table of the entries that pass a filter. Without a key order, the filter sees the oldest entry first. */
     EntryTable copy(IntPredicate keeps) {
+        return copy(List.of(KeyRange.ALL), keeps);
+    }
+
+    /** The same for the entries in some disjoint, ascending ranges. */
+    EntryTable copy(List<KeyRange> ranges, IntPredicate keeps) {
         EntryTable copy = new EntryTable();
         copy.slots = new long[Math.max(MIN_SLOTS, Integer.highestOneBit(entries))];
         if (order != null) {
             KeyOrder copiedOrder = copy.order();
-            order.scan(KeyRange.ALL, true, address -> {
-                if (keeps.test(address)) {
-                    copiedOrder.append(copy.adopt(arena, address));
+            for (KeyRange range : ranges) {
+                order.scan(range, true, address -> {
+                    if (keeps.test(address)) {
+                        copiedOrder.append(copy.adopt(arena, address));
+                    }
+                    return true;
+                });
+            }
+        }
+        if (order == null || tombstones > 0) {
+            arena.forEach(address -> {
+                if ((order == null || arena.isTombstone(address))
+                        && arena.isIn(address, ranges)
+                        && keeps.test(address)) {
+                    copy.adopt(arena, address);
                 }
-                return true;
             });
         }
-        arena.forEach(address -> {
-            if ((order == null || arena.isTombstone(address)) && keeps.test(address)) {
-                copy.adopt(arena, address);
-            }
-        });
         return copy;
     }
 

@@ -49,14 +49,14 @@ public final class KeyOrder {
             number += startsAfter(number + 1, key) ? 0 : 1;
         }
         Block block = blocks.get(number);
-        block.insert(ceiling(block, key), id, KeyBytes.head(key, block.prefixBytes, key.length));
+        block.insert(ceiling(block, 0, key), id, KeyBytes.head(key, block.prefixBytes, key.length));
     }
 
     /** Removes a key that is present. */
     void remove(byte[] key) {
         int number = blockOf(key);
         Block block = blocks.get(number);
-        block.remove(ceiling(block, key));
+        block.remove(ceiling(block, 0, key));
         if (block.size == 0 && number > 0) {
             blocks.remove(number);
             updateHeads(number - 1);
@@ -78,8 +78,8 @@ public final class KeyOrder {
         for (int passed = 0; passed <= last - first; passed++) {
             int number = forward ? first + passed : last - passed;
             Block block = blocks.get(number);
-            int from = number == first && start != null ? ceiling(block, start.get()) : 0;
-            int to = number == last && end != null ? ceiling(block, end.get()) : block.size;
+            int from = number == first && start != null ? ceiling(block, 0, start.get()) : 0;
+            int to = number == last && end != null ? ceiling(block, from, end.get()) : block.size;
             for (int step = 0; step < to - from; step++) {
                 if (!visitor.test(block.ids[forward ? from + step : to - 1 - step])) {
                     return false;
@@ -125,10 +125,10 @@ public final class KeyOrder {
     }
 
     /** Returns the index of the first entry at or after a key that the block covers; its size if there is none. */
-    private int ceiling(Block block, byte[] key) {
+    private int ceiling(Block block, int from, byte[] key) {
         long head = KeyBytes.head(key, block.prefixBytes, key.length);
         // A linear pass over a few cache lines beats a binary search, whose loads wait for each other.
-        int low = 0;
+        int low = from;
         while (low < block.size && block.heads[low] < head) {
             low++;
         }

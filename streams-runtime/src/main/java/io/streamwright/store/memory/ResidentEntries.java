@@ -88,7 +88,7 @@ final class ResidentEntries {
     void apply(CommitChanges changes) {
         StoreUpdate update = changes.update();
         update.dropped().ifPresent(range -> {
-            compact(address -> !table.arena().isIn(address, range));
+            compact(range.complement());
             dropped = range;
         });
         int next = 0;
@@ -101,13 +101,13 @@ final class ResidentEntries {
         position = OptionalLong.of(update.position());
         isDirty = true;
         if (table.arena().bytes() > Math.max(MIN_COMPACTED_BYTES, 2 * table.liveBytes())) {
-            compact(address -> true);
+            compact(List.of(KeyRange.ALL));
         }
     }
 
-    /** Frees replaced entries, tombstones that are no longer needed, and the entries that a filter refuses. */
-    private void compact(IntPredicate keeps) {
-        table = table.copy(address -> keeps.test(address) && !isRedundantTombstone(address));
+    /** Frees replaced entries, tombstones that are no longer needed, and the entries outside some ranges. */
+    private void compact(List<KeyRange> kept) {
+        table = table.copy(kept, address -> !isRedundantTombstone(address));
     }
 
     private boolean isRedundantTombstone(int address) {

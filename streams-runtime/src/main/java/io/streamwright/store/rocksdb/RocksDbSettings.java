@@ -25,6 +25,9 @@ final class RocksDbSettings {
     /** Room for buffers that wait to be flushed, so that writes do not wait for the disk. */
     private static final int MAX_WRITE_BUFFERS = 6;
 
+    /** Keys that miss the memory tier are rarely in a write buffer, so a Bloom filter saves most searches of it. */
+    private static final double WRITE_BUFFER_FILTER_RATIO = 0.01;
+
     private static final int BLOCK_BYTES = 8 << 10;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int BACKGROUND_JOBS = 2;
@@ -61,6 +64,8 @@ final class RocksDbSettings {
         return new ColumnFamilyOptions()
                 .setWriteBufferSize(writeBufferBytes)
                 .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_RATIO)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(tableFormat());
     }

@@ -6,11 +6,9 @@ import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
- * Finds out when the first window of a waiting record closes, by the store that it waits in: both sides of a join ask, and most records
- * close nothing, so that the store need not be asked.
+ * Remembers, for each store of unmatched records, a lower bound on the time at which their windows close. Both sides of a join share it.
  *
- * <p>Thread-safe: a synchronized map. What it leads to belongs, as the store does, to the worker of one task. Entries vanish with the
- * task's stores.
+ * <p>Thread-safe: a synchronized map. Each bound belongs to the worker of its store's task, and vanishes with the store.
  */
 final class EarliestCloses {
     private final Map<StateStore, EarliestClose> byStore = Collections.synchronizedMap(new WeakHashMap<>());
@@ -26,6 +24,10 @@ final class EarliestCloses {
         /** Returns whether a window may have closed. */
         boolean isBefore(long streamTimeMs) {
             return closeMs < streamTimeMs;
+        }
+
+        long closeMs() {
+            return closeMs;
         }
 
         /** Takes in a record that waits. */

@@ -17,6 +17,12 @@ record PendingKey(long timestamp, JoinSide side, byte[] key) {
     private static final byte LEFT = 1;
     private static final byte RIGHT = 0;
 
+    /** Returns a bound between the keys of earlier records and those of a time. */
+    static Bytes bound(long timestamp) {
+        return Bytes.wrap(
+                ByteBuffer.allocate(Long.BYTES).putLong(Math.max(0, timestamp)).array());
+    }
+
     static PendingKey of(Bytes stored) {
         ByteBuffer bytes = ByteBuffer.wrap(stored.get());
         long timestamp = bytes.getLong();

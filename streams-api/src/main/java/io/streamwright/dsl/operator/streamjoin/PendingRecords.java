@@ -5,9 +5,7 @@ import io.streamwright.dsl.operator.streamjoin.EarliestCloses.EarliestClose;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
-import java.util.EnumSet;
 import java.util.Objects;
-import java.util.Set;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -86,28 +84,27 @@ final class PendingRecords<K, V1, V2> {
         if (!earliestClose.isBefore(streamTimeMs)) {
             return;
         }
-        long firstOpenMs = Long.MAX_VALUE;
-        Set<JoinSide> sides = EnumSet.allOf(JoinSide.class);
-        sides.removeIf(side -> !reach.keeps(side));
-        try (KeyValueIterator<Bytes, byte[]> entries = store.all()) {
-            // Entries are in the order of time: behind the first of a side that is open, all are.
-            while (entries.hasNext() && !sides.isEmpty()) {
+        // Only the times that have closed since the last call: a scan costs as much as the transaction wrote in its
+        // range.
+        long fromMs = Long.MAX_VALUE;
+        long toMs = Long.MIN_VALUE;
+        for (JoinSide side : JoinSide.values()) {
+            if (reach.keeps(side)) {
+                fromMs = Math.min(fromMs, reach.firstOpenMs(side, earliestClose.closeMs()));
+                toMs = Math.max(toMs, reach.firstOpenMs(side, streamTimeMs));
+            }
+        }
+        try (KeyValueIterator<Bytes, byte[]> entries = store.range(PendingKey.bound(fromMs), PendingKey.bound(toMs))) {
+            while (entries.hasNext()) {
                 KeyValue<Bytes, byte[]> entry = entries.next();
                 PendingKey pending = PendingKey.of(entry.key);
-                if (!sides.contains(pending.side())) {
-                    continue;
-                }
-                long closeMs = reach.closeMs(pending.side(), pending.timestamp());
-                if (closeMs >= streamTimeMs) {
-                    sides.remove(pending.side());
-                    firstOpenMs = Math.min(firstOpenMs, closeMs);
-                } else {
+                if (reach.keeps(pending.side()) && reach.closeMs(pending.side(), pending.timestamp()) < streamTimeMs) {
                     store.put(entry.key, null);
                     pass(pending, entry.value, receiver);
                 }
             }
         }
-        earliestClose.set(firstOpenMs);
+        earliestClose.set(streamTimeMs);
     }
 
     private void pass(PendingKey pending, byte[] stored, Receiver<K, V1, V2> receiver) {
