@@ -15,6 +15,7 @@ import io.streamwright.testing.LogCall;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -79,8 +80,9 @@ class ErrorTableWalkTest {
         "io.streamwright.runtime.ErrorTableCases#whileAborting"
     })
     void whileACommitIsOverlapped(ErrorTableCase one) {
-        try (var app =
-                new ManualCommitApp(words.addTo(new Topology()), harness.settings(FAST), log.wrap(harness.log()))) {
+        Properties evicting = harness.settings(FAST);
+        evicting.put("state.memory.max.bytes", "1");
+        try (var app = new ManualCommitApp(words.addTo(new Topology()), evicting, log.wrap(harness.log()))) {
             // given
             words.write();
             app.processAndStartCommit();

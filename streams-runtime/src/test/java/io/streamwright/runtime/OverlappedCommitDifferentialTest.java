@@ -75,7 +75,10 @@ class OverlappedCommitDifferentialTest {
     @ParameterizedTest(name = "seed={0}")
     @ValueSource(longs = {1, 2, 3})
     void output_equalsThatOfKafkaStreams(long seed) {
-        runWithFaults(new Random(seed), harness.settings("statestore.cache.max.bytes", "0"));
+        String stateMemory = seed % 2 == 0 ? "4000" : "4000000";
+        runWithFaults(
+                new Random(seed),
+                harness.settings("statestore.cache.max.bytes", "0", "state.memory.max.bytes", stateMemory));
 
         Properties settings = harness.settings(
                 "application.id", "oracle", "bootstrap.servers", "unused:9092", "statestore.cache.max.bytes", "0");

@@ -43,7 +43,7 @@ final class KilledHistories {
         Path directory = Path.of(arguments[0]);
         Random random = new Random(Long.parseLong(arguments[1]));
         ChangelogFiles changelogs = changelogs(directory);
-        TaskStores stores = setup(directory).open();
+        TaskStores stores = setup(directory).evictingIf(random.nextBoolean()).open();
         changelogs.restore(stores);
         long time = changelogs.of(VERSIONS).entries().size()
                 * 100L; // goes on from where the killed one was, or a little before

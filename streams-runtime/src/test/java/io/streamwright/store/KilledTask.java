@@ -33,7 +33,7 @@ final class KilledTask {
         Path directory = Path.of(arguments[0]);
         Random random = new Random(Long.parseLong(arguments[1]));
         ChangelogFiles changelogs = changelogs(directory);
-        TaskStores stores = setup(directory).open();
+        TaskStores stores = setup(directory).evictingIf(random.nextBoolean()).open();
         changelogs.restore(stores);
         while (true) {
             boolean commits = random.nextInt(3) > 0;

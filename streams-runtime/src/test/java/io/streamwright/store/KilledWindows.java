@@ -38,7 +38,7 @@ final class KilledWindows {
         Path directory = Path.of(arguments[0]);
         Random random = new Random(Long.parseLong(arguments[1]));
         ChangelogFiles changelogs = changelogs(directory);
-        TaskStores stores = setup(directory).open();
+        TaskStores stores = setup(directory).evictingIf(random.nextBoolean()).open();
         changelogs.restore(stores);
         WindowStore<String, String> store = TaskSetup.store(stores, STORE);
         long time = changelogs.of(STORE).entries().size()

@@ -107,6 +107,7 @@ final class SessionModelTest {
     private static void check(BuiltInSessionStore supplier, List<Step> steps) throws IOException {
         Path directory = Files.createTempDirectory("session-model");
         TaskSetup setup = new TaskSetup(directory)
+                .evictingIf(steps.size() % 2 == 0)
                 .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)
                 .logged(Stores.sessionStoreBuilder(supplier, Serdes.Bytes(), Serdes.ByteArray()));
         try (Run run = new Run(setup)) {

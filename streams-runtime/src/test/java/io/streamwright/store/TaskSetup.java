@@ -64,6 +64,11 @@ final class TaskSetup {
         return this;
     }
 
+    /** Leaves room for only a few entries in memory. */
+    TaskSetup evictingIf(boolean evicts) {
+        return evicts ? memoryMaxBytes(2_000) : this;
+    }
+
     TaskSetup context(TestContext newContext) {
         context = newContext;
         return this;

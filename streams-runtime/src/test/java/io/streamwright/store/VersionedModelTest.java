@@ -93,6 +93,7 @@ final class VersionedModelTest {
     private static void check(BuiltInVersionedStore supplier, List<Step> steps) throws IOException {
         Path directory = Files.createTempDirectory("versioned-model");
         TaskSetup setup = new TaskSetup(directory)
+                .evictingIf(steps.size() % 2 == 0)
                 .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)
                 .logged(Stores.versionedKeyValueStoreBuilder(supplier, Serdes.Bytes(), Serdes.String()));
         try (Run run = new Run(setup, supplier.historyRetentionMs())) {

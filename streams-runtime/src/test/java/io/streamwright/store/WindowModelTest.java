@@ -115,6 +115,7 @@ final class WindowModelTest {
     private static void check(BuiltInWindowStore supplier, List<Step> steps) throws IOException {
         Path directory = Files.createTempDirectory("window-model");
         TaskSetup setup = new TaskSetup(directory)
+                .evictingIf(steps.size() % 2 == 0)
                 .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)
                 .logged(Stores.windowStoreBuilder(supplier, Serdes.Bytes(), Serdes.ByteArray()));
         try (Run run = new Run(setup, supplier.retainDuplicates())) {

@@ -5,6 +5,8 @@ import io.streamwright.dsl.program.KafkaPrograms;
 import io.streamwright.dsl.program.Programs;
 import io.streamwright.dsl.program.StreamJoinPrograms;
 import io.streamwright.store.buffer.BufferFormat;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -61,6 +63,7 @@ final class DriverComparison {
     private final boolean isExact;
 
     private String format = "DEFAULT";
+    private boolean evictsAndCrashes;
 
     /** For a program of {@link Programs}. */
     DriverComparison(String program, Path directory, String cacheBytes, String optimization) {
@@ -98,16 +101,42 @@ final class DriverComparison {
         return this;
     }
 
+    /** Gives our stores little memory, and has them lose a third of the commits from disk in a crash. */
+    DriverComparison withEvictionAndCrash() {
+        evictsAndCrashes = true;
+        return this;
+    }
+
+    private void restartWithCopiedState(TopologyTestDriver driver, String from, String to) {
+        driver.crash();
+        try {
+            TestDirectories.replace(directory.resolve(to), directory.resolve(from));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        driver.restart();
+    }
+
     Seen ours(List<ProducerRecord<String, String>> input) {
         StreamsBuilder builder = new StreamsBuilder();
         ours.accept(builder);
         Seen seen = new Seen(isExact, format.equals("HEADERS"));
         Properties settings = settings("ours");
+        if (evictsAndCrashes) {
+            settings.setProperty("state.memory.max.bytes", "2000");
+        }
+        int piped = 0;
         try (TopologyTestDriver driver = new TopologyTestDriver(builder.build(settings), settings, Instant.EPOCH)) {
             driver.getAllStateStores().keySet().stream()
                     .filter(name -> driver.getVersionedKeyValueStore(name) != null)
                     .forEach(seen::versioned);
             for (ProducerRecord<String, String> record : input) {
+                piped++;
+                if (evictsAndCrashes && piped == input.size() / 3) {
+                    restartWithCopiedState(driver, "ours", "flushed");
+                } else if (evictsAndCrashes && piped == 2 * input.size() / 3) {
+                    restartWithCopiedState(driver, "flushed", "ours");
+                }
                 try {
                     driver.createInputTopic(record.topic(), new StringSerializer(), new StringSerializer())
                             .pipeInput(new TestRecord<>(record));

@@ -2,6 +2,7 @@ package io.streamwright.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.StreamsBuilder;
 import io.streamwright.dsl.program.CogroupPrograms;
 import io.streamwright.dsl.program.ForeignKeyPrograms;
 import io.streamwright.dsl.program.Programs;
@@ -11,9 +12,11 @@ import io.streamwright.dsl.program.SuppressPrograms;
 import io.streamwright.dsl.program.WindowPrograms;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.DriverComparison.Seen;
+import io.streamwright.topology.StoreNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -117,6 +120,24 @@ final class DriverDifferentialTest {
     @MethodSource("programsWithHeadersAndCaching")
     void programWithCachingInStoresWithHeaders_isSeenAsInKafkaStreams(String program) {
         compare(new DriverComparison(program, directory, "10485760", "none").withHeaders(), program);
+    }
+
+    /** Topologies with state, all of it logged: a store without a changelog does lose changes in a crash. */
+    static Stream<String> programsWithChangelogs() {
+        return programsWithoutCaching().filter(name -> {
+            StreamsBuilder builder = new StreamsBuilder();
+            Programs.all().get(name).accept(builder);
+            Collection<StoreNode> stores =
+                    builder.build().graph().blueprint().stores().values();
+            return !stores.isEmpty()
+                    && stores.stream().allMatch(store -> store.builder().loggingEnabled());
+        });
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("programsWithChangelogs")
+    void evictionAndACrashBeforeWriteBehind_changeNothing(String program) {
+        compare(new DriverComparison(program, directory, "0", "none").withEvictionAndCrash(), program);
     }
 
     static Stream<String> streamJoins() {

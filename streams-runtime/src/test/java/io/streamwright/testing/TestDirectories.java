@@ -19,4 +19,16 @@ final class TestDirectories {
             }
         }
     }
+
+    /** Makes a directory a copy of another. */
+    static void replace(Path target, Path source) throws IOException {
+        if (Files.exists(target)) {
+            delete(target);
+        }
+        try (Stream<Path> files = Files.walk(source)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, target.resolve(source.relativize(file)));
+            }
+        }
+    }
 }
