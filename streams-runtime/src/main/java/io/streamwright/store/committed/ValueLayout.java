@@ -2,9 +2,7 @@ package io.streamwright.store.committed;
 
 import io.streamwright.state.SessionStoreSpec;
 import io.streamwright.state.StoreSpec;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +20,6 @@ public enum ValueLayout {
     /** For sessions, whose time is in the key. */
     HEADERS(true, false);
 
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final Header[] NO_HEADERS = {};
 
     private final boolean hasHeaders;
@@ -54,9 +51,9 @@ public enum ValueLayout {
     public byte[] encode(byte[] value, long timestamp, Header[] headers) {
         byte[] stored = new byte[timestampBytes + value.length];
         if (hasTimestamp()) {
-            LONGS.set(stored, 0, timestamp);
+            ByteBuffer.wrap(stored).putLong(0, timestamp);
         }
-        System.arraycopy(value, 0, stored, timestampBytes, value.length);
+        System.arraycopy(value, 0, stored, stored.length - value.length, value.length);
         return hasHeaders ? HeaderBytes.before(headers, stored) : stored;
     }
 
@@ -67,7 +64,7 @@ public enum ValueLayout {
 
     /** Returns the stored timestamp, or a fallback for a deletion (null) and for a layout without timestamps. */
     public long timestamp(byte @Nullable [] stored, long fallback) {
-        return stored != null && hasTimestamp() ? (long) LONGS.get(stored, headersEnd(stored)) : fallback;
+        return stored != null && hasTimestamp() ? ByteBuffer.wrap(stored).getLong(headersEnd(stored)) : fallback;
     }
 
     /** Returns the stored timestamp; -1 for a layout without timestamps. */

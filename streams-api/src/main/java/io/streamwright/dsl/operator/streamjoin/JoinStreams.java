@@ -115,7 +115,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
                 }
                 VOut result = joiner.apply(key, value, other.value);
                 long timestamp = Math.max(record.timestamp(), other.key);
-                context().forward(record.withValue(result).withTimestamp(timestamp));
+                context().forward(record.withTimestamp(timestamp).withValue(result));
             }
         }
         return isMatched;
