@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Owner: the thread that made it, for one pass.
  */
 final class RecordDecoder {
+    private static final byte[] EMPTY = {};
+
     private final byte[] bytes;
     private final long baseOffset;
     private final int count;
@@ -81,7 +83,7 @@ final class RecordDecoder {
         if (position > bytes.length) {
             throw new IndexOutOfBoundsException(position);
         }
-        return Arrays.copyOfRange(bytes, start, position);
+        return length == 0 ? EMPTY : Arrays.copyOfRange(bytes, start, position);
     }
 
     private int unsigned() {
