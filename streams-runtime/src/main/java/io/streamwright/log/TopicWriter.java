@@ -56,8 +56,12 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         this.writerId = writerId;
         this.target = target;
         this.owner = new Owner("writer of topic " + target.topic);
-        this.writer = client.openWriter(
-                new WriterOptions(writerId, TRANSACTION_TIMEOUT, REPLY_TIMEOUT, WriterLoad.ofTopic(target.topic)));
+        this.writer = client.openWriter(new WriterOptions(
+                writerId,
+                TRANSACTION_TIMEOUT,
+                REPLY_TIMEOUT,
+                WriterLoad.ofTopic(target.topic),
+                WriterOptions.Completion.VISIBLE));
     }
 
     /**

@@ -58,7 +58,8 @@ public interface TransactionalWriter extends AutoCloseable {
     void addOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, GroupMembership membership);
 
     /**
-     * Commits the open transaction. The future completes when the decision is durable and visible; a transaction without
+     * Commits the open transaction. The future completes when the decision is durable and, unless
+     * {@link WriterOptions#completion} says otherwise, visible; a transaction without
      * records and offsets completes at once and leaves nothing on the log.
      *
      * <p>If it completes with a {@link org.apache.kafka.common.errors.TimeoutException} the outcome is unknown: opening the

@@ -9,12 +9,17 @@ import java.time.Duration;
  * @param transactionTimeout the log aborts a transaction that is older, counted from its first record
  * @param openTimeout how long opening may wait for the predecessor's transaction to end
  * @param load its expected use
+ * @param completion when the future of a commit completes
  */
 public record WriterOptions(
-        String transactionalId, Duration transactionTimeout, Duration openTimeout, WriterLoad load) {
-    /** Options of a writer whose load is not known. */
+        String transactionalId,
+        Duration transactionTimeout,
+        Duration openTimeout,
+        WriterLoad load,
+        Completion completion) {
+    /** Options of a writer whose load is not known, and whose commits complete when they are visible. */
     public WriterOptions(String transactionalId, Duration transactionTimeout, Duration openTimeout) {
-        this(transactionalId, transactionTimeout, openTimeout, WriterLoad.UNKNOWN);
+        this(transactionalId, transactionTimeout, openTimeout, WriterLoad.UNKNOWN, Completion.VISIBLE);
     }
 
     public WriterOptions {
@@ -24,5 +29,16 @@ public record WriterOptions(
         if (transactionTimeout.isNegative() || transactionTimeout.isZero()) {
             throw new IllegalArgumentException("transaction timeout must be positive: " + transactionTimeout);
         }
+    }
+
+    /** When the future of a commit completes. */
+    public enum Completion {
+        /** When every reader can see the transaction. */
+        VISIBLE,
+        /**
+         * When the commit is durable; readers may see it a moment later. {@link LogTopics#stableOffsets} and
+         * {@link LogClient#close} of the same client wait for that, as does opening the transactional id anywhere.
+         */
+        DECIDED
     }
 }

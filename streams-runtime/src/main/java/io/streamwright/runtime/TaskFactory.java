@@ -104,7 +104,8 @@ final class TaskFactory {
                         settings.applicationId() + "-" + id,
                         Duration.ofMillis(settings.task().transactionTimeoutMs()),
                         OPEN_TIMEOUT,
-                        writerLoad(planned)),
+                        writerLoad(planned),
+                        WriterOptions.Completion.DECIDED),
                 membership.get(),
                 restoreProgress,
                 settings.workers().errors());

@@ -31,7 +31,7 @@ import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
-import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
@@ -70,7 +70,7 @@ final class KafkaErrorsTest {
                     .close();
             processOne(app);
             assertThat(told(ErrorCategory.APPLICATION_RECOVERABLE))
-                    .hasOnlyElementsOfType(InvalidProducerEpochException.class)
+                    .hasOnlyElementsOfType(ProducerFencedException.class)
                     .hasSize(1);
         });
     }
@@ -232,11 +232,19 @@ final class KafkaErrorsTest {
         harness.createTopic(id + "-out", 1);
     }
 
+    /** Records linger until the commit, so the offsets always meet an error first, which determines its type. */
     private void run(KafkaBroker broker, Scene scene) throws Exception {
         open(broker);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.address()));
                 StreamsApp app = new StreamsApp(
-                        wordCount(), harness.settings("application.id", id, "statestore.cache.max.bytes", "0"))) {
+                        wordCount(),
+                        harness.settings(
+                                "application.id",
+                                id,
+                                "statestore.cache.max.bytes",
+                                "0",
+                                "producer.linger.ms",
+                                "5000"))) {
             app.setTransactionErrorHandler(handler);
             app.start();
             processOne(app);

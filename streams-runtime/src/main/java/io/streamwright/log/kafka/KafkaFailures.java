@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -35,7 +36,18 @@ final class KafkaFailures {
         if (failure instanceof Error error) {
             throw error;
         }
+        if (isUntypedPidMapping(failure)) {
+            RuntimeException typed = new InvalidPidMappingException(failure.getMessage());
+            typed.initCause(failure);
+            return typed;
+        }
         return failure instanceof RuntimeException known ? known : new KafkaException(failure);
+    }
+
+    /** When offsets are the first request under an expired transactional id, the producer keeps only the error's text. */
+    private static boolean isUntypedPidMapping(Throwable failure) {
+        return failure.getClass() == KafkaException.class
+                && String.valueOf(failure.getMessage()).contains("not currently assigned to its transactional id");
     }
 
     private static boolean isWrapper(Throwable failure) {

@@ -62,6 +62,7 @@ final class KafkaLogClient implements LogClient {
         this.settings = settings;
         this.clock = clock;
         this.admin = admin;
+        this.ends = new TransactionEnds(admin, clock);
         this.topics = new KafkaTopics(
                 admin,
                 new FirstContact(
@@ -74,10 +75,11 @@ final class KafkaLogClient implements LogClient {
                 new BrokerSettings(admin),
                 Rights.of(settings.admin()),
                 settings.replicationFactor(),
+                ends,
                 clock);
         this.limits = new TopicLimits(topics);
         this.seats = new GroupSeats(settings, admin, clock);
-        this.ends = new TransactionEnds(admin, clock);
+
         this.blockingCalls = new BlockingCalls(settings.clientName() + "-calls");
     }
 
@@ -212,6 +214,7 @@ final class KafkaLogClient implements LogClient {
         readers.forEach(reader -> steps.add(reader::closeFromOutside));
         writers.forEach(writer -> steps.add(writer::close));
         steps.add(blockingCalls::close);
+        steps.add(ends::close);
         steps.add(() -> admin.close(Duration.ZERO));
         LastSteps.take(steps);
     }

@@ -47,6 +47,7 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
  * @param settings of topics
  * @param rights of the admin client
  * @param replicationFactor of new topics; empty leaves it to the broker
+ * @param ends of this client's transactions
  */
 record KafkaTopics(
         Admin admin,
@@ -54,6 +55,7 @@ record KafkaTopics(
         BrokerSettings settings,
         Rights rights,
         Optional<Short> replicationFactor,
+        TransactionEnds ends,
         Clock clock)
         implements LogTopics {
     private static final Duration CREATION_LIMIT = Duration.ofSeconds(30);
@@ -174,6 +176,9 @@ record KafkaTopics(
 
     @Override
     public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
+        if (!partitions.isEmpty()) {
+            ends.awaitDeferred();
+        }
         return offsets(partitions, OffsetSpec.latest());
     }
 

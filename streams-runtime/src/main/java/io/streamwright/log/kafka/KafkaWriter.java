@@ -49,6 +49,7 @@ final class KafkaWriter implements TransactionalWriter {
     private final Producer<byte[], byte[]> producer;
     private final Rights rights;
     private final Duration transactionTimeout;
+    private final WriterOptions.Completion completion;
     private final RecordLimits limits;
     private final SendWindow window;
     private final OffsetLimits offsetLimits;
@@ -88,6 +89,7 @@ final class KafkaWriter implements TransactionalWriter {
         this.rights = rights;
         this.transactionalId = options.transactionalId();
         this.transactionTimeout = options.transactionTimeout();
+        this.completion = options.completion();
         this.limits = limits;
         this.window = window;
         this.offsetLimits = offsetLimits;
@@ -333,7 +335,10 @@ final class KafkaWriter implements TransactionalWriter {
             throwFailureOf(open); // what went wrong with its records says more
             throw refusedId(KafkaFailures.of(failure));
         }
-        ends.awaitVisible(transactionalId);
+        switch (completion) {
+            case VISIBLE -> ends.awaitVisible(transactionalId);
+            case DECIDED -> ends.defer(transactionalId);
+        }
         return open.result();
     }
 
@@ -408,7 +413,7 @@ final class KafkaWriter implements TransactionalWriter {
      * An end that was asked for. Immutable.
      *
      * @param isCommit or an abort
-     * @param reply done when it is decided and visible, or has failed
+     * @param reply done when it has completed or has failed
      */
     private record Ending(boolean isCommit, CompletableFuture<?> reply) {}
 }

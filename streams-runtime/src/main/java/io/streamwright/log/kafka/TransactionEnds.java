@@ -3,66 +3,97 @@ package io.streamwright.log.kafka;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
+import org.apache.kafka.clients.admin.DescribeTransactionsResult;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits until the end of a transaction is visible: a broker answers when the end is decided, and writes the markers afterwards.
+ * Waits until ended transactions are visible: a broker answers when the end is decided, and writes the markers afterwards.
+ * A failure to find out is only logged, because it does not change the decision.
  *
- * <p>Asking the coordinator costs two requests, so the first question is delayed by the time that markers have recently taken.
- *
- * <p>Thread-safe: that delay is an estimate, which tolerates lost updates.
+ * <p>Thread-safe.
  */
 final class TransactionEnds {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionEnds.class);
-    private static final long LIMIT_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT_AT_CLOSE = Duration.ofSeconds(2);
     private static final long MAX_PAUSE_MS = 20;
-
-    // With these steps, the delay settles where about four of five first questions find the markers written.
-    private static final double DELAY_GROWTH = 1.5;
-    private static final double DELAY_DECAY = 0.9;
 
     private final Admin admin;
     private final Clock clock;
-    private volatile double delayMs = 1;
+
+    /** By transactional id, a token for its latest commit that nobody has waited for. */
+    private final Map<String, Object> deferred = new ConcurrentHashMap<>();
 
     TransactionEnds(Admin admin, Clock clock) {
         this.admin = admin;
         this.clock = clock;
     }
 
-    /**
-     * Waits until every partition of the id's last transaction, whose end was decided, has its marker. Whatever goes wrong here
-     * changes nothing of the decision, so it is no failure of the transaction: what is not visible yet will be.
-     */
+    /** Waits for the markers of the id's last transaction. */
     void awaitVisible(String transactionalId) {
-        long startNanos = clock.nanoTime();
-        long pauseMs = (long) delayMs;
-        try {
-            Pause.forMs(pauseMs);
-            boolean pending = isBeingEnded(transactionalId);
-            delayMs = Math.max(1, Math.min(MAX_PAUSE_MS, delayMs * (pending ? DELAY_GROWTH : DELAY_DECAY)));
-            while (pending) {
-                if (clock.nanoTime() - startNanos > LIMIT_NANOS) {
-                    LOG.warn("transaction of {} is decided, but readers cannot see it yet", transactionalId);
-                    return;
-                }
-                Pause.forMs(pauseMs);
-                pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
-                pending = isBeingEnded(transactionalId);
-            }
-        } catch (RuntimeException unknown) {
-            LOG.warn("transaction of {} is decided; when readers see it is not known", transactionalId, unknown);
+        await(Set.of(transactionalId), LIMIT);
+    }
+
+    /** Leaves the wait for the id's last transaction to {@link #awaitDeferred()}. */
+    void defer(String transactionalId) {
+        deferred.put(transactionalId, new Object());
+    }
+
+    /** Waits for the markers of all transactions that were deferred before this call. */
+    void awaitDeferred() {
+        awaitDeferredFor(LIMIT);
+    }
+
+    /** As {@link #awaitDeferred()}, but only briefly, so that a client can close while brokers are down. */
+    void close() {
+        awaitDeferredFor(LIMIT_AT_CLOSE);
+    }
+
+    private void awaitDeferredFor(Duration limit) {
+        Map<String, Object> commits = Map.copyOf(deferred);
+        if (!commits.isEmpty() && await(commits.keySet(), limit)) {
+            commits.forEach(deferred::remove); // keeps the token of a later commit
         }
     }
 
-    private boolean isBeingEnded(String transactionalId) {
-        TransactionState state = KafkaFailures.await(
-                        admin.describeTransactions(Set.of(transactionalId)).description(transactionalId))
-                .state();
-        return state == TransactionState.PREPARE_COMMIT || state == TransactionState.PREPARE_ABORT;
+    private boolean await(Set<String> transactionalIds, Duration limit) {
+        Set<String> pending = new HashSet<>(transactionalIds);
+        DescribeTransactionsOptions options = new DescribeTransactionsOptions().timeoutMs((int) limit.toMillis());
+        long startNanos = clock.nanoTime();
+        try {
+            for (long pauseMs = 1;
+                    clock.nanoTime() - startNanos < limit.toNanos();
+                    pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+                DescribeTransactionsResult states = admin.describeTransactions(Set.copyOf(pending), options);
+                pending.removeIf(id -> !isBeingEnded(states, id));
+                if (pending.isEmpty()) {
+                    return true;
+                }
+                Pause.forMs(pauseMs);
+            }
+            LOG.warn("transactions of {} are decided, but readers cannot see them yet", pending);
+        } catch (RuntimeException unknown) {
+            LOG.warn("transactions of {} are decided; when readers see them is not known", pending, unknown);
+        }
+        return false;
+    }
+
+    private static boolean isBeingEnded(DescribeTransactionsResult states, String transactionalId) {
+        try {
+            TransactionState state =
+                    KafkaFailures.await(states.description(transactionalId)).state();
+            return state == TransactionState.PREPARE_COMMIT || state == TransactionState.PREPARE_ABORT;
+        } catch (TransactionalIdNotFoundException expired) {
+            return false; // an id expires only after its last transaction is complete
+        }
     }
 }

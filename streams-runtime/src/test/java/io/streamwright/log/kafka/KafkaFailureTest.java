@@ -190,7 +190,8 @@ final class KafkaFailureTest {
     @Test
     void oneOfManyWriters_commitsMoreThanItsShareOfMemory() {
         WriterLoad crowded = new WriterLoad(10_000, Set.of(name, name + "-missing"), Set.of(), false);
-        TransactionalWriter writer = log.openWriter(new WriterOptions(name, Duration.ofMinutes(1), LONG, crowded));
+        TransactionalWriter writer = log.openWriter(
+                new WriterOptions(name, Duration.ofMinutes(1), LONG, crowded, WriterOptions.Completion.VISIBLE));
         begin(writer, "x".repeat(900_000));
         for (int i = 0; i < 1000; i++) {
             append(writer, "x".repeat(200));
