@@ -22,93 +22,84 @@ final class Cursor implements RecordInWork {
     /** Copied where they are kept, so that nobody changes them. */
     private static final Headers NO_HEADERS = new RecordHeaders();
 
-    private @Nullable TopicPartition partition;
-    private @Nullable LogRecord raw;
-    private long inputTimestamp = -1;
-    private long timestamp = -1;
-    private @Nullable Record<?, ?> record;
-    private @Nullable GraphNode node;
-    /** Where what is at work came from, if that is not the source record; null if it is. */
-    private @Nullable Elsewhere elsewhere;
+    /** Replaced for each record: storing a reference into a long-lived object costs a memory fence with G1. */
+    private Frame frame = new Frame();
 
     /** Points at a record that is to be read. */
     void enterRecord(TopicPartition partition, LogRecord raw) {
-        this.partition = partition;
-        this.raw = raw;
-        this.inputTimestamp = raw.timestamp();
-        this.timestamp = raw.timestamp();
-        this.record = null;
-        this.elsewhere = null;
+        GraphNode node = frame.node;
+        frame = new Frame();
+        frame.node = node;
+        frame.partition = partition;
+        frame.raw = raw;
+        frame.inputTimestamp = raw.timestamp();
+        frame.timestamp = raw.timestamp();
     }
 
     /** Points at a record that enters the graph, with the timestamp that was extracted for it. */
     void enterRecord(TopicPartition partition, LogRecord raw, long timestamp) {
         enterRecord(partition, raw);
-        this.inputTimestamp = timestamp;
-        this.timestamp = timestamp;
+        frame.inputTimestamp = timestamp;
+        frame.timestamp = timestamp;
     }
 
     /** Points at work without a source record: a punctuation or what is emitted at commit. */
     void enterWithoutRecord(long timestamp) {
-        this.partition = null;
-        this.raw = null;
-        this.inputTimestamp = timestamp;
-        this.timestamp = timestamp;
-        this.record = null;
-        this.elsewhere = null;
-        this.node = null;
+        frame = new Frame();
+        frame.inputTimestamp = timestamp;
+        frame.timestamp = timestamp;
     }
 
     /** Returns the node at work; null outside of the graph. */
     @Nullable
     GraphNode node() {
-        return node;
+        return frame.node;
     }
 
     void moveTo(@Nullable GraphNode node) {
-        this.node = node;
+        frame.node = node;
     }
 
     /** Returns the timestamp of the record at work, in milliseconds since the epoch; -1 before the first. */
     @Override
     public long timestamp() {
-        return timestamp;
+        return frame.timestamp;
     }
 
     void timestamp(long timestamp) {
-        this.timestamp = timestamp;
+        frame.timestamp = timestamp;
     }
 
     /** Returns the headers of the record at work; empty if there is none. */
     @Override
     public Headers headers() {
-        return record == null ? NO_HEADERS : record.headers();
+        return frame.record == null ? NO_HEADERS : frame.record.headers();
     }
 
     /** Returns the record that the current node was given; null if there is none. */
     @Nullable
     Record<?, ?> record() {
-        return record;
+        return frame.record;
     }
 
     void record(@Nullable Record<?, ?> record) {
-        this.record = record;
+        frame.record = record;
     }
 
     /** Returns the timestamp of the source record, or of the work without one, whatever processors forward meanwhile. */
     long inputTimestamp() {
-        return inputTimestamp;
+        return frame.inputTimestamp;
     }
 
     /** Returns where what is at work came from, if that is not the source record; null if it is. */
     @Nullable
     Elsewhere elsewhere() {
-        return elsewhere;
+        return frame.elsewhere;
     }
 
     /** Says where what is at work came from; null for the source record. */
     void elsewhere(@Nullable Elsewhere origin) {
-        this.elsewhere = origin;
+        frame.elsewhere = origin;
     }
 
     /**
@@ -116,27 +107,27 @@ final class Cursor implements RecordInWork {
      * is at work; empty in a punctuation.
      */
     Optional<RecordMetadata> recordMetadata() {
-        if (elsewhere != null) {
-            return elsewhere.origin();
+        if (frame.elsewhere != null) {
+            return frame.elsewhere.origin();
         }
-        TopicPartition source = partition;
+        TopicPartition source = frame.partition;
         return source == null ? Optional.empty() : Optional.of(new SourceRecord(source, offset()));
     }
 
     @Nullable
     TopicPartition partition() {
-        return partition;
+        return frame.partition;
     }
 
     /** Returns the source record as the log holds it; null if there is none. */
     @Nullable
     LogRecord raw() {
-        return raw;
+        return frame.raw;
     }
 
     /** Returns the source record's offset; -1 if there is none. */
     long offset() {
-        LogRecord source = raw;
+        LogRecord source = frame.raw;
         return source == null ? -1 : source.offset();
     }
 
@@ -146,8 +137,8 @@ final class Cursor implements RecordInWork {
      * @param labels returns what a node is called in messages, from its name
      */
     String describe(UnaryOperator<String> labels) {
-        String processor = node == null ? "" : " processor=" + labels.apply(node.name());
-        TopicPartition source = partition;
+        String processor = frame.node == null ? "" : " processor=" + labels.apply(frame.node.name());
+        TopicPartition source = frame.partition;
         return source == null
                 ? processor.strip()
                 : "topic=" + source.topic() + " partition=" + source.partition() + " offset=" + offset() + processor;
@@ -170,5 +161,16 @@ final class Cursor implements RecordInWork {
         public int partition() {
             return source.partition();
         }
+    }
+
+    private static final class Frame {
+        private @Nullable TopicPartition partition;
+        private @Nullable LogRecord raw;
+        private long inputTimestamp = -1;
+        private long timestamp = -1;
+        private @Nullable Record<?, ?> record;
+        private @Nullable GraphNode node;
+        /** Where what is at work came from, if that is not the source record; null if it is. */
+        private @Nullable Elsewhere elsewhere;
     }
 }
