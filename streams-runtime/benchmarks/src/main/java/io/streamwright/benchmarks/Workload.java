@@ -30,7 +30,7 @@ enum Workload {
         boolean embedded = engine.isEmbedded();
         return switch (this) {
             case PASS_THROUGH -> new Input(Pipeline.PASS_THROUGH, (embedded ? 20 : 12) * MILLION, 4, 0);
-            case WORD_COUNT -> new Input(Pipeline.WORD_COUNT, embedded ? 1_500_000 : 400_000, 4, 0);
+            case WORD_COUNT -> new Input(Pipeline.WORD_COUNT, embedded ? 800_000 : 250_000, 4, 0);
             case SUM, TENFOLD_INPUT, LATENCY, RECOVERY ->
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 4, MILLION);
             case PARTITIONS_64, LATENCY_64 -> new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
