@@ -1,7 +1,6 @@
 package io.streamwright.examples.wordcount;
 
-import com.google.common.collect.Lists;
-import io.streamwright.KeyValue;
+import com.google.common.primitives.Longs;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Consumed;
@@ -10,6 +9,8 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.state.KeyValueStore;
 import java.util.List;
+import org.apache.kafka.common.serialization.LongSerializer;
+import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
@@ -23,17 +24,22 @@ final class WordCountProgram {
 
     static final List<String> TOPICS = List.of(LINES, COUNTS);
 
-    /** Counting needs only the key, but skips records whose value is null. */
-    private static final byte[] NO_VALUE = {};
+    /** A data directory from an earlier version may hold records with the word as their value. Each counts once. */
+    static final Serde<Long> PARTIAL_COUNT = Serdes.serdeFrom(
+            new LongSerializer(), (topic, bytes) -> Words.isLetter(bytes[0]) ? 1L : Longs.fromByteArray(bytes));
+    ;
 
     private WordCountProgram() {}
 
     static Topology topology() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(LINES, Consumed.with(Serdes.ByteArray(), Serdes.String()))
-                .flatMap((key, line) -> Lists.transform(Words.of(line), word -> KeyValue.pair(word, NO_VALUE)))
-                .groupByKey(Grouped.with(Serdes.String(), Serdes.ByteArray()))
-                .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("words"))
+                .process(PartialCounts::new)
+                .groupByKey(Grouped.with(Serdes.String(), PARTIAL_COUNT))
+                .reduce(
+                        Long::sum,
+                        Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("words")
+                                .withValueSerde(Serdes.Long()))
                 .toStream()
                 .to(COUNTS, Produced.with(Serdes.String(), Serdes.Long()));
         return builder.build();
