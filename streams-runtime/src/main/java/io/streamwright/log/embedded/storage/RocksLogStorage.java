@@ -126,9 +126,7 @@ public final class RocksLogStorage implements LogStorage {
     public void readBatches(PartitionKey partition, long fromOffset, Predicate<RecordBatch> consumer) {
         withLock(lock.readLock(), () -> {
             RocksFamilies open = open();
-            // Parsing verifies each batch's CRC and offset, several times faster than RocksDB's portable build would.
-            try (ReadOptions options =
-                            new ReadOptions().setReadaheadSize(READAHEAD_BYTES).setVerifyChecksums(false);
+            try (ReadOptions options = new ReadOptions().setReadaheadSize(READAHEAD_BYTES);
                     RocksIterator iterator = open.database().newIterator(open.batches(), options)) {
                 read(iterator, partition, fromOffset, consumer);
                 iterator.status();
