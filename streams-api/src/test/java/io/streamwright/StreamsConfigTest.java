@@ -105,7 +105,8 @@ final class StreamsConfigTest {
                 "processing.guarantee",
                 "processor.wrapper.class",
                 "transaction.error.handler",
-                "transaction.error.classifier", "state.memory.max.bytes");
+                "transaction.error.classifier",
+                "state.memory.max.bytes");
         StreamsConfig ours = config(Map.of());
         // then
         assertThat(StreamsConfig.configDef().names().stream()

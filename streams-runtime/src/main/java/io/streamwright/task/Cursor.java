@@ -170,7 +170,7 @@ final class Cursor implements RecordInWork {
         private long timestamp = -1;
         private @Nullable Record<?, ?> record;
         private @Nullable GraphNode node;
-        /** Where what is at work came from, if that is not the source record; null if it is. */
+        /** The origin of a buffered record that is being forwarded; null for the current input record. */
         private @Nullable Elsewhere elsewhere;
     }
 }

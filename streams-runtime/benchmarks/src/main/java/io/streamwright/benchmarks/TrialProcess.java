@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /** The measured JVM, as the driver sees it. Closing it sends SIGKILL. */
 final class TrialProcess implements AutoCloseable {
@@ -38,14 +37,24 @@ final class TrialProcess implements AutoCloseable {
     }
 
     /** Flink needs its own fork of RocksDB, and its own Kafka client, which the build puts beside our classes. */
-private static String classPath(Engine engine) {
-List<String> entries = new ArrayList<>(Splitter.on(File.pathSeparator).splitToList(System.getProperty("java.class.path")));
-if (engine.isFlink()) { removeJar(entries, "rocksdbjni"); removeJar(entries, "kafka-clients");
-entries.add(Path.of(entries.get(0)).resolveSibling("flink/kafka-clients.jar").toString());
-} else { removeJar(entries, "frocksdbjni"); }
-return String.join(File.pathSeparator, entries); }
+    private static String classPath(Engine engine) {
+        List<String> entries =
+                new ArrayList<>(Splitter.on(File.pathSeparator).splitToList(System.getProperty("java.class.path")));
+        if (engine.isFlink()) {
+            removeJar(entries, "rocksdbjni");
+            removeJar(entries, "kafka-clients");
+            entries.add(Path.of(entries.get(0))
+                    .resolveSibling("flink/kafka-clients.jar")
+                    .toString());
+        } else {
+            removeJar(entries, "frocksdbjni");
+        }
+        return String.join(File.pathSeparator, entries);
+    }
 
-private static void removeJar(List<String> classPath, String artifact) { classPath.removeIf(entry -> new File(entry).getName().startsWith(artifact + "-")); }
+    private static void removeJar(List<String> classPath, String artifact) {
+        classPath.removeIf(entry -> new File(entry).getName().startsWith(artifact + "-"));
+    }
 
     <T> T awaitResult(Class<T> type) throws IOException, InterruptedException {
         long limitSeconds = 90 + 10L * trial.seconds() + trial.input().records() / 100_000;

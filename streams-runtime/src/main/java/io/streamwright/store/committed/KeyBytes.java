@@ -1,5 +1,6 @@
 package io.streamwright.store.committed;
 
+import io.streamwright.loop.HashSeed;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -18,7 +19,7 @@ public final class KeyBytes {
 
     /** Returns the hash of the key in {@code [start, end)}. */
     public static int hash(byte[] bytes, int start, int end) {
-        long hash = (end - start) * MULTIPLIER;
+        long hash = HashSeed.VALUE + (end - start) * MULTIPLIER;
         int next = start;
         for (; next + Long.BYTES <= end; next += Long.BYTES) {
             hash = mix(hash ^ (long) LONGS.get(bytes, next));

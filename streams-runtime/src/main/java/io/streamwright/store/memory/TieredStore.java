@@ -37,6 +37,8 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     private static final int FIRST_SCAN_ENTRIES = 4;
     private static final int MAX_SCAN_ENTRIES = 256;
+    /** Bounds what one batch of a scan or one prefetch copies when values are large. */
+    private static final int MAX_BATCH_BYTES = 1 << 20;
 
     private final ResidentEntries resident;
     private final CommittedStore disk;
@@ -143,8 +145,12 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         lockForDiskRead();
         try {
             resident.table().touch(keys);
+            long maxKeys = (long) MAX_BATCH_BYTES
+                    * resident.table().values()
+                    / Math.max(1, resident.table().liveBytes());
             for (byte[] key : keys) {
-                if (!resident.isCompleteFrom(Bytes.wrap(key))
+                if (missing.size() < maxKeys
+                        && !resident.isCompleteFrom(Bytes.wrap(key))
                         && resident.table().find(key) == EntryArena.NONE) {
                     missing.add(Bytes.wrap(key));
                 }
@@ -330,6 +336,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     private final class Scan implements BytesIterator, MemoryReader {
         private final boolean forward;
         private final List<KeyValue<Bytes, byte[]>> batch = new ArrayList<>(FIRST_SCAN_ENTRIES);
+        private long batchBytes;
         private int next;
         /** The keys after the batch; null if there are none. */
         private @Nullable KeyRange rest;
@@ -344,6 +351,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
         private void refill(KeyRange range, int maxEntries) {
             batch.clear();
+            batchBytes = 0;
             next = 0;
             exclusive.lock();
             try {
@@ -355,7 +363,10 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                     syncDisk();
                     countMiss();
                     moveToDisk();
-                } else if (resident.scan(range, forward, address -> batch.size() < maxEntries && copy(address))) {
+                } else if (resident.scan(
+                        range,
+                        forward,
+                        address -> batch.size() < maxEntries && batchBytes < MAX_BATCH_BYTES && copy(address))) {
                     rest = null;
                 } else {
                     rest = range.beyond(batch.get(batch.size() - 1).key, forward);
@@ -368,6 +379,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
         private boolean copy(int address) {
             EntryArena arena = resident.table().arena();
+            batchBytes += arena.sizeBytes(address);
             return batch.add(
                     KeyValue.pair(Bytes.wrap(arena.key(address)), Objects.requireNonNull(arena.value(address))));
         }

@@ -179,6 +179,18 @@ final class TieredStorageTest {
         }
     }
 
+    @Test
+    void largeValues_arePrefetchedAFewAtATime() {
+        byte[] large = new byte[300_000];
+        List<Bytes> keys =
+                LongStream.range(0, 100).mapToObj(TieredStorageTest::key).toList();
+        disk.write(List.of(new StoreUpdate(STORE, 1, receiver -> keys.forEach(key -> receiver.accept(key, large)))));
+        try (TieredStorage storage = open(disk, AMPLE)) {
+            storage.store(STORE).prefetch(keys.stream().map(Bytes::get).toList());
+            assertThat(memory.usedBytes() / large.length).isBetween(2L, 5L);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {8_000, AMPLE})
     void readerOnAnotherThread_seesWholeCommits_andNeverAnOlderOne(long budget) throws Exception {
