@@ -175,7 +175,8 @@ final class MoreAndFewerWorkersTest {
             awaitCaughtUp(app);
             assertCounts(app, rounds);
             done.set(true);
-            assertThat(reader.get()).isPositive();
+            assertThat(reader.get(AppHarness.LONG.toSeconds(), TimeUnit.SECONDS))
+                    .isPositive();
         }
         Set<String> expected = WORDS.stream().map(word -> word + "=" + rounds).collect(Collectors.toSet());
         List<String> last = harness.read("out").stream()
@@ -192,7 +193,7 @@ final class MoreAndFewerWorkersTest {
         ReadOnlyKeyValueStore<String, Long> counts = counts(app);
         long answers = 0;
         long last = 0;
-        while (!done.get()) {
+        while (!done.get() || (answers == 0 && app.state().isRunningOrRebalancing())) {
             try {
                 Long count = counts.get("apple");
                 if (count != null) {
