@@ -3,9 +3,11 @@ package io.streamwright.log;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Topics of a log, their bounds and the committed offsets of groups.
@@ -49,6 +51,41 @@ public interface LogTopics {
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a partition does not exist
      */
     Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions);
+
+    /**
+     * Returns the high watermarks. Committed records can lie between the last stable offset and the high watermark,
+     * behind an open transaction. The default is for logs on which the two are always equal.
+     *
+     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a partition does not exist
+     */
+    default Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+        return stableOffsets(partitions);
+    }
+
+    /**
+     * Returns the ids of topics (KIP-516). A topic of the same name has another id on another log, and after it was
+     * deleted and recreated. A log without ids returns none.
+     *
+     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a topic does not exist
+     */
+    default Map<String, Uuid> topicIds(Collection<String> topics) {
+        return Map.of();
+    }
+
+    /** Returns how long compaction keeps a topic's tombstones ({@code delete.retention.ms}); empty if it is not compacted. */
+    default OptionalLong tombstoneRetentionMs(String topic) {
+        return OptionalLong.empty();
+    }
+
+    /** Returns whether the log deletes the committed offsets of inactive groups ({@code offsets.retention.minutes}). */
+    default boolean expiresOffsets() {
+        return false;
+    }
+
+    /** Returns whether this client's ACLs allow it to read and write an existing topic. */
+    default boolean mayReadAndWrite(String topic) {
+        return true;
+    }
 
     /**
      * Returns the offsets that a group has committed; partitions without one are left out.

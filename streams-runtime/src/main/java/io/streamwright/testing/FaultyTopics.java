@@ -6,9 +6,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Topics, bounds and offsets whose calls may be struck by faults.
@@ -54,6 +56,32 @@ final class FaultyTopics implements LogTopics {
     public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
         return faults.get(
                 MadeCall.onPartitions(LogCall.STABLE_OFFSETS, partitions), () -> topics.stableOffsets(partitions));
+    }
+
+    @Override
+    public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+        return faults.get(
+                MadeCall.onPartitions(LogCall.STABLE_OFFSETS, partitions), () -> topics.endOffsets(partitions));
+    }
+
+    @Override
+    public Map<String, Uuid> topicIds(Collection<String> names) {
+        return topics.topicIds(names);
+    }
+
+    @Override
+    public OptionalLong tombstoneRetentionMs(String topic) {
+        return topics.tombstoneRetentionMs(topic);
+    }
+
+    @Override
+    public boolean expiresOffsets() {
+        return topics.expiresOffsets();
+    }
+
+    @Override
+    public boolean mayReadAndWrite(String topic) {
+        return topics.mayReadAndWrite(topic);
     }
 
     @Override

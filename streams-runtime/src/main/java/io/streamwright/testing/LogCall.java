@@ -50,7 +50,7 @@ public enum LogCall {
     CREATE_TOPIC,
     /** {@link io.streamwright.log.LogTopics#startOffsets}. */
     START_OFFSETS,
-    /** {@link io.streamwright.log.LogTopics#stableOffsets}. */
+    /** {@link io.streamwright.log.LogTopics#stableOffsets} and {@link io.streamwright.log.LogTopics#endOffsets}. */
     STABLE_OFFSETS,
     /** {@link io.streamwright.log.LogTopics#committedOffsets}. */
     COMMITTED_OFFSETS,

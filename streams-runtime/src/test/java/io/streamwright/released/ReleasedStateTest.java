@@ -29,8 +29,10 @@ import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +84,25 @@ class ReleasedStateTest {
             outputs(address)
                     .forEach((topic, output) ->
                             assertThat(output).as(topic).isNotEmpty().isEqualTo(expected.get(topic)));
+        }
+    }
+
+    @Test
+    void releasedTopics_getDistinctIdsThatSurviveReopening(@TempDir Path directory) throws IOException {
+        unzip("state-662b8c2-closed.zip", directory);
+        String address = "embedded:" + directory.resolve("closed");
+        Map<String, Uuid> ids;
+        try (LogClient log = Logs.open(address, Map.of())) {
+            log.topics().create(new TopicSpec("new", 1, Map.of()));
+            ids = log.topics().topicIds(log.topics().names());
+        }
+
+        assertThat(ids.values())
+                .hasSizeGreaterThan(INPUTS.size())
+                .doesNotHaveDuplicates()
+                .doesNotContain(Uuid.ZERO_UUID);
+        try (LogClient log = Logs.open(address, Map.of())) {
+            assertThat(log.topics().topicIds(ids.keySet())).isEqualTo(ids);
         }
     }
 

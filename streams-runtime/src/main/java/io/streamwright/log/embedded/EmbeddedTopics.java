@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded;
 
+import com.google.common.collect.Maps;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.ReaderOptions;
@@ -20,6 +21,7 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,16 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     @Override
     public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
         return bounds(partitions, PartitionVisibility::stableOffset);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+        return bounds(partitions, PartitionVisibility::endOffset);
+    }
+
+    @Override
+    public Map<String, Uuid> topicIds(Collection<String> topics) {
+        return Maps.toMap(topics, log.topics()::id);
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ final class BrokerSettings {
     static final String MAX_OFFSET_METADATA = "offset.metadata.max.bytes";
 
     private static final String MAX_MESSAGE_BYTES = "max.message.bytes";
+    private static final long DEFAULT_DELETE_RETENTION_MS = 86_400_000;
 
     private final Admin admin;
     private final AtomicBoolean refusalTold = new AtomicBoolean();
@@ -78,6 +80,18 @@ final class BrokerSettings {
                 .flatMap(settings -> settings.entries().stream())
                 .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+    }
+
+    /** Returns {@code delete.retention.ms} of a compacted topic; Kafka's default if the settings may not be read. */
+    OptionalLong tombstoneRetentionMs(String topic) {
+        return ofTopic(topic)
+                .map(settings -> settings.get(TopicConfig.CLEANUP_POLICY_CONFIG)
+                                .value()
+                                .contains(TopicConfig.CLEANUP_POLICY_COMPACT)
+                        ? OptionalLong.of(Long.parseLong(settings.get(TopicConfig.DELETE_RETENTION_MS_CONFIG)
+                                .value()))
+                        : OptionalLong.empty())
+                .orElse(OptionalLong.of(DEFAULT_DELETE_RETENTION_MS));
     }
 
     private Optional<Config> ofTopic(String topic) {

@@ -2,6 +2,7 @@ package io.streamwright.log.kafka;
 
 import static io.streamwright.log.kafka.KafkaFailures.await;
 
+import com.google.common.collect.Maps;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.kafka.access.FirstContact;
@@ -14,10 +15,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -30,6 +33,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -183,6 +187,35 @@ record KafkaTopics(
     }
 
     @Override
+    public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+        return offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    @Override
+    public Map<String, Uuid> topicIds(Collection<String> topics) {
+        return Maps.toMap(topics, topic -> description(topic).topicId());
+    }
+
+    @Override
+    public OptionalLong tombstoneRetentionMs(String topic) {
+        return settings.tombstoneRetentionMs(topic);
+    }
+
+    @Override
+    public boolean expiresOffsets() {
+        return true;
+    }
+
+    @Override
+    public boolean mayReadAndWrite(String topic) {
+        DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+        Set<AclOperation> allowed = await(
+                        admin.describeTopics(Set.of(topic), options).topicNameValues(), topic)
+                .authorizedOperations();
+        return allowed == null || allowed.containsAll(Set.of(AclOperation.READ, AclOperation.WRITE));
+    }
+
+    @Override
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
         Map<TopicPartition, Long> offsets = new HashMap<>(stableOffsets(partitions));
         offsets(partitions, OffsetSpec.forTimestamp(timestampMs)).forEach((partition, offset) -> {
@@ -194,13 +227,18 @@ record KafkaTopics(
     }
 
     private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec which) {
+        return offsets(partitions, which, IsolationLevel.READ_COMMITTED);
+    }
+
+    private Map<TopicPartition, Long> offsets(
+            Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation) {
         if (partitions.isEmpty()) {
             return Map.of();
         }
         requireExisting(partitions);
         Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
         partitions.forEach(partition -> asked.put(partition, which));
-        ListOffsetsResult answer = admin.listOffsets(asked, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED));
+        ListOffsetsResult answer = admin.listOffsets(asked, new ListOffsetsOptions(isolation));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         asked.keySet()
                 .forEach(partition -> offsets.put(

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ public record CreateTopic(TopicSpec spec, CompletableFuture<@Nullable Void> repl
                                     new TopicExistsException("topic " + spec.name() + " exists already")));
             return;
         }
-        StoredTopic topic = new StoredTopic(log.state().nextTopicId(), spec);
+        StoredTopic topic = new StoredTopic(log.state().nextTopicId(), Uuid.randomUuid(), spec);
         List<PartitionView> views = new ArrayList<>();
         for (int number = 0; number < spec.partitions(); number++) {
             PartitionKey key = new PartitionKey(topic.id(), spec.name(), number);
@@ -45,7 +46,7 @@ public record CreateTopic(TopicSpec spec, CompletableFuture<@Nullable Void> repl
         log.round().write().put(StateTable.TOPICS, spec.name(), topic.encode());
         log.round().requireSync();
         log.round().reply(this, () -> {
-            log.topics().add(spec, views);
+            log.topics().add(spec, topic.uuid(), views);
             reply.complete(null);
         });
     }

@@ -19,12 +19,14 @@ import io.streamwright.log.embedded.read.PublishedTopics;
 import io.streamwright.log.embedded.storage.LogStorage;
 import io.streamwright.log.embedded.storage.PartitionKey;
 import io.streamwright.log.embedded.storage.StateTable;
+import io.streamwright.log.embedded.storage.StorageWrite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Builds the state of the log from what is stored, and publishes it.
@@ -59,8 +61,26 @@ final class LogRecovery {
             state.group(record.groupId()).apply(record);
         });
         storage.forEach(StateTable.PARTITIONS, recovery.snapshots::put);
-        storage.forEach(StateTable.TOPICS, (name, value) -> recovery.host(StoredTopic.decode(value), state));
+        recovery.readTopics().forEach(topic -> recovery.host(topic, state));
         return state;
+    }
+
+    /** A topic that was stored without a UUID gets one, which is durable before any client sees it. */
+    private List<StoredTopic> readTopics() {
+        List<StoredTopic> all = new ArrayList<>();
+        StorageWrite upgrades = new StorageWrite();
+        storage.forEach(StateTable.TOPICS, (name, value) -> {
+            StoredTopic topic = StoredTopic.decode(value);
+            if (topic.uuid().equals(Uuid.ZERO_UUID)) {
+                topic = new StoredTopic(topic.id(), Uuid.randomUuid(), topic.spec());
+                upgrades.put(StateTable.TOPICS, name, topic.encode());
+            }
+            all.add(topic);
+        });
+        if (!upgrades.isEmpty()) {
+            storage.write(upgrades, true);
+        }
+        return all;
     }
 
     private void host(StoredTopic topic, LogState state) {
@@ -80,7 +100,7 @@ final class LogRecovery {
             state.add(partition);
             views.add(view);
         }
-        topics.add(topic.spec(), views);
+        topics.add(topic.spec(), topic.uuid(), views);
     }
 
     private PartitionSnapshot snapshotOf(PartitionKey key) {

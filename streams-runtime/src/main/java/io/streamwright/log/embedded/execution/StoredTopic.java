@@ -5,20 +5,25 @@ import io.streamwright.log.embedded.protocol.FieldReader;
 import io.streamwright.log.embedded.protocol.FieldWriter;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 
 /**
  * A topic as it is stored. Immutable.
  *
- * @param id never given to another topic
+ * @param id identifies the topic within this log
+ * @param uuid identifies it among all logs; {@link Uuid#ZERO_UUID} in a record that was stored without one
  * @param spec name, partitions and settings
  */
-record StoredTopic(int id, TopicSpec spec) {
+record StoredTopic(int id, Uuid uuid, TopicSpec spec) {
     private static final int VERSION = 1;
-    private static final int KIND = 0;
+    private static final int WITHOUT_UUID = 0;
+    private static final int WITH_UUID = 1;
 
     byte[] encode() {
-        FieldWriter out = new FieldWriter(VERSION, KIND)
+        FieldWriter out = new FieldWriter(VERSION, WITH_UUID)
                 .writeInt(id)
+                .writeLong(uuid.getMostSignificantBits())
+                .writeLong(uuid.getLeastSignificantBits())
                 .writeString(spec.name())
                 .writeInt(spec.partitions())
                 .writeInt(spec.config().size());
@@ -29,10 +34,11 @@ record StoredTopic(int id, TopicSpec spec) {
 
     static StoredTopic decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes, "topic record", VERSION);
-        if (in.kind() != KIND) {
+        if (in.kind() != WITH_UUID && in.kind() != WITHOUT_UUID) {
             throw in.unknownKind();
         }
         int id = in.readInt();
+        Uuid uuid = in.kind() == WITH_UUID ? new Uuid(in.readLong(), in.readLong()) : Uuid.ZERO_UUID;
         String name = in.readString();
         int partitions = in.readInt();
         Map<String, String> config = new TreeMap<>();
@@ -40,6 +46,6 @@ record StoredTopic(int id, TopicSpec spec) {
             config.put(in.readString(), in.readString());
         }
         in.finish();
-        return new StoredTopic(id, new TopicSpec(name, partitions, config));
+        return new StoredTopic(id, uuid, new TopicSpec(name, partitions, config));
     }
 }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
@@ -28,8 +29,8 @@ public final class PublishedTopics {
     }
 
     /** Makes a topic visible. Loop only. */
-    public void add(TopicSpec spec, List<PartitionView> views) {
-        topics.put(spec.name(), new PublishedTopic(spec, List.copyOf(views)));
+    public void add(TopicSpec spec, Uuid id, List<PartitionView> views) {
+        topics.put(spec.name(), new PublishedTopic(spec, id, List.copyOf(views)));
     }
 
     public Set<String> names() {
@@ -47,11 +48,7 @@ public final class PublishedTopics {
      * @throws UnknownTopicOrPartitionException if it does not exist; says whether the topic does
      */
     public PartitionView view(TopicPartition partition) {
-        PublishedTopic topic = topics.get(partition.topic());
-        if (topic == null) {
-            throw new UnknownTopicOrPartitionException("no topic " + partition.topic() + " in the log in " + location
-                    + ": create it before it is read or written");
-        }
+        PublishedTopic topic = existing(partition.topic());
         if (partition.partition() < 0 || partition.partition() >= topic.views.size()) {
             throw new UnknownTopicOrPartitionException("no partition " + partition + " in the log in " + location
                     + ": the topic has " + topic.views.size() + " partitions, numbered from 0");
@@ -59,5 +56,23 @@ public final class PublishedTopics {
         return topic.views.get(partition.partition());
     }
 
-    private record PublishedTopic(TopicSpec spec, List<PartitionView> views) {}
+    /**
+     * Returns the id of a topic.
+     *
+     * @throws UnknownTopicOrPartitionException if it does not exist
+     */
+    public Uuid id(String topic) {
+        return existing(topic).id();
+    }
+
+    private PublishedTopic existing(String name) {
+        PublishedTopic topic = topics.get(name);
+        if (topic == null) {
+            throw new UnknownTopicOrPartitionException(
+                    "no topic " + name + " in the log in " + location + ": create it before it is read or written");
+        }
+        return topic;
+    }
+
+    private record PublishedTopic(TopicSpec spec, Uuid id, List<PartitionView> views) {}
 }
