@@ -32,14 +32,14 @@ public final class AppPlanner {
     private final String applicationId;
     private final TopicCatalog topics;
     private final PartitionCounts counts;
-    private final long extraRetentionMs;
+    private final InternalTopicSettings settings;
 
-    private AppPlanner(Blueprint program, String applicationId, TopicCatalog topics, long extraRetentionMs) {
+    private AppPlanner(Blueprint program, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
         this.program = program;
         this.applicationId = applicationId;
         this.topics = topics;
         this.counts = new PartitionCounts(program, applicationId, topics);
-        this.extraRetentionMs = extraRetentionMs;
+        this.settings = settings;
     }
 
     /**
@@ -48,13 +48,13 @@ public final class AppPlanner {
      * @param program what it runs
      * @param applicationId prefix of its internal topics
      * @param topics what exists on the log
-     * @param extraRetentionMs how much longer a changelog keeps windows and sessions than its store
+     * @param settings settings for the internal topics
      * @throws MissingSourceTopicException if source topics do not exist; names them all
      * @throws MisconfiguredInternalTopicException if an internal topic exists with another number of partitions; names it
      * @throws TopologyException if partition counts contradict each other; names the topics
      */
-    public static AppPlan plan(Blueprint program, String applicationId, TopicCatalog topics, long extraRetentionMs) {
-        return new AppPlanner(program, applicationId, topics, extraRetentionMs).plan();
+    public static AppPlan plan(Blueprint program, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
+        return new AppPlanner(program, applicationId, topics, settings).plan();
     }
 
     private AppPlan plan() {
@@ -64,7 +64,7 @@ public final class AppPlanner {
         List<PlannedTask> tasks = new ArrayList<>();
         program.repartitionTopics().values().forEach(topic -> {
             String name = topic.topic().resolve(applicationId);
-            internal.put(name, new TopicSpec(name, counts.of(topic.topic()), InternalTopicSettings.REPARTITION));
+            internal.put(name, new TopicSpec(name, counts.of(topic.topic()), settings.repartition()));
         });
         for (SubTopology part : program.subTopologies()) {
             int partitions = counts.taskCount(part);
@@ -142,7 +142,7 @@ public final class AppPlanner {
                             new TopicSpec(
                                     name,
                                     partitions,
-                                    InternalTopicSettings.changelog(node.builder(), extraRetentionMs)));
+                                    settings.changelog(node.builder())));
                 });
     }
 

@@ -1,50 +1,83 @@
 package io.streamwright.assign;
 
+import com.google.common.math.LongMath;
+import io.streamwright.StreamsConfig;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.VersionedStoreSpec;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.kafka.common.config.TopicConfig;
 
-/** Topic settings of internal topics, those that Kafka Streams gives them. Thread-safe: holds constants. */
-final class InternalTopicSettings {
-    static final Map<String, String> REPARTITION =
-            Map.of("cleanup.policy", "delete", "retention.ms", "-1", "message.timestamp.type", "CreateTime");
+/**
+ * The settings with which internal topics are created.
+ *
+ * <p>In rising precedence: defaults, the application's {@code topic.} settings, what the topic needs to keep its data, and the
+ * settings of a single store.
+ *
+ * @param common the application's {@code topic.} settings, without the prefix
+ * @param extraRetentionMs how much longer a changelog keeps windows and sessions than its store
+ */
+public record InternalTopicSettings(Map<String, String> common, long extraRetentionMs) {
+    /** Brokers free purged records by whole segments. */
+    private static final int REPARTITION_SEGMENT_BYTES = 50 * 1024 * 1024;
 
-    /** How much longer versions are kept apart in the changelog than in the store: clocks may differ. */
-    private static final long EXTRA_COMPACTION_LAG_MS = 24L * 60 * 60 * 1000;
+    /** Allows for the difference between stream time and the brokers' clocks. */
+    private static final long EXTRA_COMPACTION_LAG_MS = Duration.ofDays(1).toMillis();
 
-    private InternalTopicSettings() {}
+    private static final String UNLIMITED = "-1";
 
-    /**
-     * Returns the settings of a changelog: compacted, if the store keeps windows or sessions cut off behind its retention, and if it keeps
-     * versions compacted only behind that; with the program's own settings over it.
-     *
-     * @param extraRetentionMs how much longer a changelog keeps windows and sessions than its store
-     */
-    static Map<String, String> changelog(StoreBuilder<?> store, long extraRetentionMs) {
-        Map<String, String> settings = new HashMap<>();
-        settings.put("cleanup.policy", "compact");
-        settings.put("message.timestamp.type", "CreateTime");
-        if (store instanceof SpecifiedStoreBuilder<?> specified
-                && specified.spec().retentionMs().isPresent()) {
-            settings.put("cleanup.policy", "compact,delete");
-            settings.put(
-                    "retention.ms",
-                    Long.toString(sum(specified.spec().retentionMs().getAsLong(), extraRetentionMs)));
-        }
-        if (store instanceof SpecifiedStoreBuilder<?> specified
-                && specified.spec() instanceof VersionedStoreSpec<?, ?> versioned) {
-            settings.put(
-                    "min.compaction.lag.ms",
-                    Long.toString(sum(versioned.supplier().historyRetentionMs(), EXTRA_COMPACTION_LAG_MS)));
+    public InternalTopicSettings {
+        common = Map.copyOf(common);
+    }
+
+    public static InternalTopicSettings of(StreamsConfig config) {
+        return new InternalTopicSettings(
+                config.topicSettings(),
+                config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG));
+    }
+
+    /** Returns the settings of a topic that keeps the latest value of every key. */
+    public Map<String, String> compacted() {
+        return withCleanupPolicy(TopicConfig.CLEANUP_POLICY_COMPACT);
+    }
+
+    Map<String, String> repartition() {
+        Map<String, String> settings = withCleanupPolicy(TopicConfig.CLEANUP_POLICY_DELETE);
+        settings.putIfAbsent(TopicConfig.RETENTION_MS_CONFIG, UNLIMITED);
+        settings.putIfAbsent(TopicConfig.SEGMENT_BYTES_CONFIG, Integer.toString(REPARTITION_SEGMENT_BYTES));
+        return settings;
+    }
+
+    Map<String, String> changelog(StoreBuilder<?> store) {
+        Map<String, String> settings = compacted();
+        if (store instanceof SpecifiedStoreBuilder<?> specified) {
+            specified.spec().retentionMs().ifPresent(retentionMs -> {
+                settings.put(TopicConfig.CLEANUP_POLICY_CONFIG, "compact,delete");
+                settings.put(TopicConfig.RETENTION_MS_CONFIG, sum(retentionMs, extraRetentionMs));
+                settings.replace(TopicConfig.RETENTION_BYTES_CONFIG, UNLIMITED);
+            });
+            if (specified.spec() instanceof VersionedStoreSpec<?, ?> versioned) {
+                settings.put(
+                        TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
+                        sum(versioned.supplier().historyRetentionMs(), EXTRA_COMPACTION_LAG_MS));
+                // Brokers reject a maximum below the minimum.
+                settings.remove(TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG);
+            }
         }
         settings.putAll(store.logConfig());
         return settings;
     }
 
-    private static long sum(long retentionMs, long extraMs) {
-        long sum = retentionMs + extraMs;
-        return sum < 0 ? Long.MAX_VALUE : sum;
+    private Map<String, String> withCleanupPolicy(String policy) {
+        Map<String, String> settings = new HashMap<>(common);
+        settings.put(TopicConfig.CLEANUP_POLICY_CONFIG, policy);
+        settings.put(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, "CreateTime");
+        return settings;
+    }
+
+    private static String sum(long retentionMs, long extraMs) {
+        return Long.toString(LongMath.saturatedAdd(retentionMs, extraMs));
     }
 }

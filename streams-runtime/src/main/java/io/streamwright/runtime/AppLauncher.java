@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.assign.InternalTopicSettings;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.AppPlan;
@@ -107,7 +108,7 @@ final class AppLauncher {
         // Before the group is joined: topics that come up later would begin another generation of it.
         calls.make(
                 "create the internal topics",
-                () -> topics.createMissing(plan.current().internalTopics(), config.topicSettings()));
+                () -> topics.createMissing(plan.current().internalTopics()));
         app.cleansUp(abandoned);
         app.joined(calls.make("join the group", () -> log.join(member(plan), seat)));
         Optional<GlobalFactory.Opened> globals = globals(app, plan.current());
@@ -144,7 +145,7 @@ final class AppLauncher {
                                 program,
                                 settings.applicationId(),
                                 known,
-                                config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG))),
+                                InternalTopicSettings.of(config))),
                 support.localTasks()::planned);
     }
 

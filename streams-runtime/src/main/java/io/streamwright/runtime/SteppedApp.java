@@ -5,6 +5,7 @@ import io.streamwright.StreamsMetrics;
 import io.streamwright.Topology;
 import io.streamwright.assign.AppPlan;
 import io.streamwright.assign.AppPlanner;
+import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
@@ -105,14 +106,10 @@ public final class SteppedApp {
             throw new IllegalStateException("application " + settings.applicationId() + " runs already");
         }
         TopicSetup topics = new TopicSetup(log.topics(), true, 1);
-        AppPlan plan = AppPlanner.plan(
-                program,
-                settings.applicationId(),
-                topics,
-                config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG));
+        AppPlan plan = AppPlanner.plan(program, settings.applicationId(), topics, InternalTopicSettings.of(config));
         GroupMembership membership = log.join(settings.applicationId());
         try {
-            topics.createMissing(plan.internalTopics(), config.topicSettings());
+            topics.createMissing(plan.internalTopics());
             RestoreReports reports = new RestoreReports();
             Lifecycle lifecycle = new Lifecycle(settings.applicationId(), () -> {}, () -> {});
             WorkerSupport support = new WorkerSupport(

@@ -303,7 +303,8 @@ class AppPlannerTest {
                 return count == null ? OptionalInt.empty() : OptionalInt.of(count);
             }
         };
-        return AppPlanner.plan(topology.blueprint(), "app", catalog, EXTRA_RETENTION_MS);
+        return AppPlanner.plan(
+                topology.blueprint(), "app", catalog, new InternalTopicSettings(Map.of(), EXTRA_RETENTION_MS));
     }
 
     private static Topology repartitioned(OptionalInt partitions) {

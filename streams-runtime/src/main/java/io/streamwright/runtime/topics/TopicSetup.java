@@ -4,7 +4,6 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TopicCatalog;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -48,16 +47,13 @@ public final class TopicSetup implements TopicCatalog {
      * Creates what is missing of the application's internal topics.
      *
      * @param internalTopics all of them
-     * @param settings the program's own topic settings, which go before
      * @return how many were created
      */
-    public int createMissing(List<TopicSpec> internalTopics, Map<String, String> settings) {
+    public int createMissing(List<TopicSpec> internalTopics) {
         int created = 0;
         for (TopicSpec topic : internalTopics) {
             if (partitionCount(topic.name()).isEmpty()) {
-                Map<String, String> config = new HashMap<>(topic.config());
-                config.putAll(settings);
-                create(new TopicSpec(topic.name(), topic.partitions(), config));
+                create(topic);
                 created++;
             }
         }
