@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the node's name
  * @param topics the topics read; empty if {@code pattern} selects them
- * @param pattern selects topics by name when the application starts; empty if {@code topics} names them
+ * @param pattern selects topics by name; empty if {@code topics} names them
  * @param keyDeserializer null: the deserializer of the configured default key serde
  * @param valueDeserializer null: the deserializer of the configured default value serde
  * @param timestampExtractor null: the configured default extractor

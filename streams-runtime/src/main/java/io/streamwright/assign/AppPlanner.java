@@ -53,7 +53,8 @@ public final class AppPlanner {
      * @throws MisconfiguredInternalTopicException if an internal topic exists with another number of partitions; names it
      * @throws TopologyException if partition counts contradict each other; names the topics
      */
-    public static AppPlan plan(Blueprint program, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
+    public static AppPlan plan(
+            Blueprint program, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
         return new AppPlanner(program, applicationId, topics, settings).plan();
     }
 
@@ -73,8 +74,9 @@ public final class AppPlanner {
             }
             part.stores().forEach(store -> changelog(store, partitions, internal));
         }
-        internal.values().forEach(this::requireFitting);
-        return new AppPlan(List.copyOf(internal.values()), tasks, globalInputs());
+        AppPlan plan = new AppPlan(List.copyOf(internal.values()), tasks, globalInputs());
+        internal.values().forEach(topic -> requireFitting(topic, plan));
+        return plan;
     }
 
     private void requireSources() {
@@ -137,24 +139,29 @@ public final class AppPlanner {
                 .filter(ref -> node.sourceAsChangelog().isEmpty())
                 .ifPresent(ref -> {
                     String name = ref.resolve(applicationId);
-                    internal.put(
-                            name,
-                            new TopicSpec(
-                                    name,
-                                    partitions,
-                                    settings.changelog(node.builder())));
+                    internal.put(name, new TopicSpec(name, partitions, settings.changelog(node.builder())));
                 });
     }
 
-    private void requireFitting(TopicSpec wanted) {
+    private void requireFitting(TopicSpec wanted, AppPlan plan) {
         topics.partitionCount(wanted.name()).ifPresent(existing -> {
             if (existing != wanted.partitions()) {
                 throw new MisconfiguredInternalTopicException(
                         "internal topic " + wanted.name() + " exists with " + existing
                                 + " partitions, but the program needs " + wanted.partitions()
-                                + "; its number of partitions cannot be changed: restore the old number of input partitions, or reset the"
-                                + " application (new application.id, or delete its internal topics and state)");
+                                + " for its inputs " + plan.inputPartitions(any -> true) + ". "
+                                + remedy(wanted.name(), existing));
             }
         });
+    }
+
+    private String remedy(String topic, int existing) {
+        boolean isRepartition = program.repartitionTopics().values().stream()
+                .anyMatch(repartition ->
+                        repartition.topic().resolve(applicationId).equals(topic));
+        return isRepartition
+                ? "To keep it, write it with repartition(Repartitioned.as(name).withNumberOfPartitions(" + existing
+                        + ")) under its present name. Otherwise stop all instances and reset the application, or use a new application.id"
+                : PartitionChanges.REMEDY;
     }
 }

@@ -1,6 +1,7 @@
 package io.streamwright.log;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,6 +29,13 @@ public interface LogTopics {
 
     /** Returns the topic's description; empty if there is no such topic. */
     Optional<TopicSpec> describe(String topic);
+
+    /** Returns the current number of partitions by topic; topics that do not exist are left out. */
+    default Map<String, Integer> partitionCounts(Collection<String> topics) {
+        Map<String, Integer> counts = new HashMap<>();
+        topics.forEach(topic -> describe(topic).ifPresent(spec -> counts.put(topic, spec.partitions())));
+        return counts;
+    }
 
     /**
      * Creates a topic, durably.

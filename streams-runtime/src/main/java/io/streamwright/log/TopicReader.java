@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SerializationException;
@@ -56,12 +57,20 @@ public final class TopicReader<K, V> implements AutoCloseable {
                 .orElseThrow(() -> new UnknownTopicOrPartitionException(
                         "no topic " + topic + ": nothing has created it; the log has "
                                 + client.topics().names()));
-        for (int number = 0; number < spec.partitions(); number++) {
-            partitions.add(new TopicPartition(topic, number));
-        }
         this.reader = client.openReader(ReaderOptions.DEFAULT);
-        reader.assign(partitions);
-        client.topics().startOffsets(partitions).forEach(reader::seek);
+        assignUpTo(spec.partitions());
+    }
+
+    private void assignUpTo(int partitionCount) {
+        List<TopicPartition> added = IntStream.range(partitions.size(), partitionCount)
+                .mapToObj(number -> new TopicPartition(topic, number))
+                .toList();
+        if (!added.isEmpty()) {
+            Map<TopicPartition, Long> starts = client.topics().startOffsets(added);
+            partitions.addAll(added);
+            reader.assign(partitions);
+            starts.forEach(reader::seek);
+        }
     }
 
     /**
@@ -137,13 +146,14 @@ public final class TopicReader<K, V> implements AutoCloseable {
 
     /**
      * Returns the committed records between the present position and what is stable now, while they are read. What is committed
-     * meanwhile is left for the next call.
+     * meanwhile is left for the next call. Partitions that were added to the topic are read from this call on.
      *
      * @return to be gone through once; a record that cannot be deserialized ends it with a {@link SerializationException}, and the
      *     next call or {@link #poll} goes on behind that record, with the rest
      */
     public Iterable<ConsumerRecord<K, V>> readAll() {
         owner.check();
+        assignUpTo(client.topics().partitionCounts(List.of(topic)).getOrDefault(topic, 0));
         Map<TopicPartition, Long> ends = client.topics().stableOffsets(partitions);
         return () -> new Remaining(new HashMap<>(ends));
     }

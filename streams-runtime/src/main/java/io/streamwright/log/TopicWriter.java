@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a failure the writer drops what was written since the last commit and goes on with the next record. Where it cannot
  * (another writer took the name over, or the answer to a commit was lost) every later call fails and says to open it again.
+ *
+ * <p>Partitions that are added to the topic are used from the next transaction on.
  *
  * <p>Owner: the thread that uses it first.
  *
@@ -161,6 +164,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     private void beginUnlessOpen() {
         abortWhatFailed();
         if (!transaction.open) {
+            target.refreshPartitions(client.topics());
             writer.begin();
             transaction.begun();
         }
@@ -369,9 +373,9 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         private static final int KEYLESS_BYTES = 64 << 10;
 
         private final String topic;
-        private final TopicPartition[] partitions;
         private final Serializer<K> keySerializer;
         private final Serializer<V> valueSerializer;
+        private TopicPartition[] partitions;
         private int keylessPartition;
         private int keylessBytes;
 
@@ -385,10 +389,21 @@ public final class TopicWriter<K, V> implements AutoCloseable {
                             () -> new UnknownTopicOrPartitionException(
                                     "no topic " + topic
                                             + ": create it first, with Logs.open(address, Map.of()).topics().create(new TopicSpec(name, partitions, Map.of()))"));
-            partitions = new TopicPartition[spec.partitions()];
-            for (int number = 0; number < partitions.length; number++) {
-                partitions[number] = new TopicPartition(topic, number);
+            partitions = partitionsOf(topic, spec.partitions());
+        }
+
+        void refreshPartitions(LogTopics topics) {
+            Integer count = topics.partitionCounts(Set.of(topic)).get(topic);
+            if (count != null && count != partitions.length) {
+                partitions = partitionsOf(topic, count);
+                keylessPartition %= count;
             }
+        }
+
+        private static TopicPartition[] partitionsOf(String topic, int count) {
+            return IntStream.range(0, count)
+                    .mapToObj(number -> new TopicPartition(topic, number))
+                    .toArray(TopicPartition[]::new);
         }
 
         byte @Nullable [] serializeKey(Headers headers, @Nullable K key) {

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.runtime.topics.TopicWatcher;
 import io.streamwright.assign.InternalTopicSettings;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
@@ -10,6 +11,7 @@ import io.streamwright.assign.GroupLeader;
 import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberState;
 import io.streamwright.assign.SharedProgram;
+import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskInfos;
 import io.streamwright.assign.TaskPlacement;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
@@ -78,6 +80,7 @@ final class AppLauncher {
     /** Fills an application and starts its workers. If it throws, none was started. */
     void launch(RunningApp app) {
         LogClient log = app.log();
+Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
         TopicSetup topics = new TopicSetup(
                 log.topics(),
                 config.getBoolean(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG)
@@ -87,7 +90,7 @@ final class AppLauncher {
                 settings.workers().errors(),
                 support.clock(),
                 () -> support.lifecycle().state().isRunningOrRebalancing());
-        SharedPlan plan = calls.make("look up the topics", () -> plan(topics, calls));
+        SharedPlan plan = calls.make("look up the topics", () -> plan(log));
         TaskFactory factory = new TaskFactory(
                 program,
                 settings,
@@ -109,7 +112,7 @@ final class AppLauncher {
         calls.make(
                 "create the internal topics",
                 () -> topics.createMissing(plan.current().internalTopics()));
-        app.cleansUp(abandoned);
+        app.stopOnRelease(abandoned::close);
         app.joined(calls.make("join the group", () -> log.join(member(plan), seat)));
         Optional<GlobalFactory.Opened> globals = globals(app, plan.current());
         Standbys standbys = standbys(log, seat, localState, opener);
@@ -132,21 +135,34 @@ final class AppLauncher {
                 config.bootstrapServers(),
                 settings.stateDirectory());
         abandoned.start(settings.workers().namePrefix() + "-cleaner");
-        app.startLoops();
+        watchTopics(app, plan, topics, metadataMaxAge);
+app.startLoops();
     }
 
-    private SharedPlan plan(TopicSetup topics, StartCalls calls) {
+    private SharedPlan plan(LogClient log) {
         return new SharedPlan(
-                program,
-                topics,
-                known -> calls.make(
-                        "look up the topics",
-                        () -> AppPlanner.plan(
-                                program,
-                                settings.applicationId(),
-                                known,
-                                InternalTopicSettings.of(config))),
+                new Subscription(program, settings.applicationId()),
+                log.topics(),
+                known -> AppPlanner.plan(program, settings.applicationId(), known, InternalTopicSettings.of(config)),
                 support.localTasks()::planned);
+    }
+
+    private void watchTopics(RunningApp app, SharedPlan plan, TopicSetup topics, Duration metadataMaxAge) {
+        boolean isRemote = app.log().topics().areMadeByOthers();
+        if (!isRemote && plan.patterns().isEmpty()) {
+            return; // a topic of the embedded log keeps its partitions
+        }
+        TopicWatcher watcher = new TopicWatcher(
+                settings.workers().namePrefix() + "-topics",
+                isRemote ? metadataMaxAge : TopicWatcher.MIN_INTERVAL,
+                () -> {
+                    if (plan.isOutdated() && support.lifecycle().state().isRunningOrRebalancing()) {
+                        app.membership().requestRound();
+                    }
+                    topics.refreshOutputs();
+                },
+                support.judge()::shutDown);
+        app.stopOnRelease(watcher::close);
     }
 
     /** Prepares the directory of state, which nothing has opened yet. */
@@ -188,10 +204,13 @@ final class AppLauncher {
                         stop),
                 new GroupLeader(placement(plan, app.log()), plan::matched, support.clock(), instance.program()),
                 part -> {
-                    plan.follow(part.matching());
+                    if (!plan.follow(part)) {
+return false;
+}
                     abandoned.tasksHere(Sets.union(part.active(), part.standby()));
                     part.active().forEach(localState::changed);
                     support.localTasks().assigned(part);
+return true;
                 },
                 refusal -> support.judge().judge(refusal) == StreamThreadExceptionResponse.REPLACE_THREAD,
                 cause -> support.judge().shutDown(cause),
@@ -205,7 +224,7 @@ final class AppLauncher {
                 AssignorPlacement.assignor(config),
                 AssignmentConfigs.of(config),
                 () -> {
-                    plan.lookAgain();
+                    plan.refresh();
                     return racksCount ? withRacks(plan, log) : infos(plan);
                 },
                 (changelogs, sources) -> ChangelogEnds.of(log.topics(), settings.applicationId(), changelogs, sources));

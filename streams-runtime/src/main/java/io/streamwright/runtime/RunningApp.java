@@ -4,7 +4,6 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.LoopThread;
-import io.streamwright.runtime.disk.AbandonedState;
 import io.streamwright.runtime.group.GroupSeat;
 import io.streamwright.runtime.query.WorkerTasks;
 import io.streamwright.runtime.standby.Standbys;
@@ -27,8 +26,8 @@ final class RunningApp {
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
     private final LogClient log;
-    /** Deletes what tasks have left behind; closed before all others. */
-    private final List<AbandonedState> cleaners = new CopyOnWriteArrayList<>();
+    /** Stop the background threads, before anything else is closed. */
+    private final List<Runnable> backgroundStops = new CopyOnWriteArrayList<>();
     // Volatile: set once by the starting thread.
     private volatile @Nullable GroupSeat seat;
     private volatile @Nullable GroupMembership membership;
@@ -62,9 +61,8 @@ final class RunningApp {
         }
     }
 
-    /** Takes over what deletes the state of tasks that have left. */
-    void cleansUp(AbandonedState state) {
-        cleaners.add(state);
+    void stopOnRelease(Runnable stop) {
+        backgroundStops.add(stop);
     }
 
     void joined(GroupMembership joined) {
@@ -204,8 +202,7 @@ final class RunningApp {
 
     /** Closes the global stores, leaves the group and gives the log back; the first failure is thrown when all is done. */
     void release() {
-        List<Runnable> steps = new ArrayList<>();
-        cleaners.forEach(cleaner -> steps.add(cleaner::close));
+        List<Runnable> steps = new ArrayList<>(backgroundStops);
         GlobalTask stores = globalTask;
         if (stores != null) {
             steps.add(stores::close); // here, as no loop that may read them is left

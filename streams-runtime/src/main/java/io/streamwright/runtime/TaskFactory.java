@@ -46,7 +46,7 @@ final class TaskFactory {
     /** How long opening a transactional id may keep a worker from its other tasks; then it is tried again. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final int MOST_TASKS_OF_PATTERNS = 10_000;
+    private static final int MAX_ADDED_TASKS = 10_000;
 
     private final Blueprint program;
     private final RuntimeSettings settings;
@@ -78,13 +78,9 @@ final class TaskFactory {
         this.globals = globals;
     }
 
-    /** Returns how many tasks the application has at most: more may come where topics are found by a regular expression. */
+    /** Returns how many tasks the application has at most: new partitions and matching topics add some. */
     int mostTasks() {
-        boolean isFixed = program.subTopologies().stream()
-                .flatMap(part -> part.nodes().stream())
-                .noneMatch(node ->
-                        node instanceof SourceNode source && source.pattern().isPresent());
-        return isFixed ? tasks : Math.max(tasks, MOST_TASKS_OF_PATTERNS);
+        return tasks + MAX_ADDED_TASKS;
     }
 
     /**
@@ -145,7 +141,7 @@ final class TaskFactory {
                 .flatMap(store -> store.changelog().stream())
                 .map(TopicPartition::topic)
                 .collect(Collectors.toSet());
-        // Topics that match a pattern later add tasks, with higher partition numbers.
+        // New partitions and matching topics add tasks, with higher partition numbers.
         int writers = Math.max(tasks, planned.id().partition() + 1);
         return new WriterLoad(writers, sinkTopics, changelogs, hasDynamicTopics);
     }

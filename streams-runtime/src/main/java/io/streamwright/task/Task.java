@@ -29,7 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
@@ -86,7 +87,7 @@ public final class Task {
      *
      * @param input the worker's reader, with the task's partitions assigned
      * @param events posts the log's responses to the worker's mailbox; called by threads of the log
-     * @param partitionCount returns the number of partitions of an output topic, which it may create
+     * @param partitionCount returns a live view of the partition count of an output topic, which it may create
      */
     public Task(
             TaskDefinition definition,
@@ -95,7 +96,7 @@ public final class Task {
             TaskInput input,
             TransactionResources resources,
             Consumer<TransactionEvent> events,
-            ToIntFunction<String> partitionCount) {
+            Function<String, IntSupplier> partitionCount) {
         this.id = environment.taskId();
         this.settings = settings;
         this.commitIntervalMs = settings.commitIntervalMs();

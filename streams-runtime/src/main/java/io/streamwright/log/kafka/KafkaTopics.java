@@ -15,12 +15,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -95,10 +97,31 @@ record KafkaTopics(
         return description(topic).partitions().size();
     }
 
+    @Override
+    public Map<String, Integer> partitionCounts(Collection<String> topics) {
+        contact.ensure();
+        DescribeTopicsResult response = admin.describeTopics(topics);
+        Map<String, Integer> counts = new HashMap<>();
+        topics.forEach(topic -> partitionCount(response, topic).ifPresent(count -> counts.put(topic, count)));
+        return counts;
+    }
+
+    private OptionalInt partitionCount(DescribeTopicsResult response, String topic) {
+        try {
+            return OptionalInt.of(description(response, topic).partitions().size());
+        } catch (UnknownTopicOrPartitionException none) {
+            return OptionalInt.empty();
+        }
+    }
+
     private TopicDescription description(String topic) {
         contact.ensure();
+        return description(admin.describeTopics(Set.of(topic)), topic);
+    }
+
+    private TopicDescription description(DescribeTopicsResult response, String topic) {
         try {
-            return await(admin.describeTopics(Set.of(topic)).topicNameValues(), topic);
+            return await(response.topicNameValues(), topic);
         } catch (UnknownTopicOrPartitionException none) {
             throw new UnknownTopicOrPartitionException("topic " + topic + " does not exist", none);
         } catch (TopicAuthorizationException refused) {
@@ -193,7 +216,9 @@ record KafkaTopics(
 
     @Override
     public Map<String, Uuid> topicIds(Collection<String> topics) {
-        return Maps.toMap(topics, topic -> description(topic).topicId());
+        contact.ensure();
+        DescribeTopicsResult response = admin.describeTopics(topics);
+        return Maps.toMap(topics, topic -> description(response, topic).topicId());
     }
 
     @Override

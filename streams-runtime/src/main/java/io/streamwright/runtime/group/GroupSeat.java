@@ -32,11 +32,12 @@ public final class GroupSeat implements GroupParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSeat.class);
 
     private static final int NONE = -1;
+private static final Duration METADATA_BACKOFF = Duration.ofSeconds(1);
 
     private final String applicationId;
     private final Description description;
     private final GroupLeader leader;
-    private final Consumer<MemberPart> onPart;
+    private final Predicate<MemberPart> onPart;
     private final Predicate<RuntimeException> onRefusal;
     private final Consumer<RuntimeException> onEnd;
     private final Clock clock;
@@ -60,7 +61,8 @@ public final class GroupSeat implements GroupParticipant {
      * @param applicationId for log lines
      * @param description says of this instance what others have to know
      * @param leader decides when this instance leads
-     * @param onPart told of every part, before the workers are
+     * @param onPart prepares for an assignment before the workers get it; returns false to ask for another one, and throws a {@link
+     *     StreamsException} to end the application
      * @param onRefusal asked whether the membership goes on though it lacks a right; ends the application if not
      * @param onEnd ends the application when all instances are to stop, or the membership has failed
      * @param clock says when a round is due that was decided
@@ -69,7 +71,7 @@ public final class GroupSeat implements GroupParticipant {
             String applicationId,
             Description description,
             GroupLeader leader,
-            Consumer<MemberPart> onPart,
+            Predicate<MemberPart> onPart,
             Predicate<RuntimeException> onRefusal,
             Consumer<RuntimeException> onEnd,
             Clock clock) {
@@ -171,17 +173,32 @@ public final class GroupSeat implements GroupParticipant {
                     "an instance of application " + applicationId + " asked all of them to shut down: " + part.stop()));
             return;
         }
-        generation = newGeneration;
+        if (!prepare(part)) {
+return;
+}
+generation = newGeneration;
         LOG.info("application {} is to run tasks={} standbys={}", applicationId, part.active(), part.standby());
         nextRoundNanos = part.nextRound().isZero()
                 ? OptionalLong.empty()
                 : OptionalLong.of(clock.nanoTime() + part.nextRound().toNanos());
-        onPart.accept(part);
         if (holder == null) {
             waiting = part;
         } else {
             holder.run(part.active(), part.standby());
         }
+    }
+
+    private boolean prepare(MemberPart part) {
+        try {
+            if (onPart.test(part)) {
+                return true;
+            }
+            LOG.warn("application {} cannot see all partitions of tasks={} yet, and requests another rebalance", applicationId, part.active());
+            nextRoundNanos = OptionalLong.of(clock.nanoTime() + METADATA_BACKOFF.toNanos());
+        } catch (StreamsException failure) {
+            onEnd.accept(failure);
+        }
+        return false;
     }
 
     @Override

@@ -1,144 +1,202 @@
 package io.streamwright.runtime.group;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.assign.AppPlan;
+import io.streamwright.assign.MemberPart;
+import io.streamwright.assign.PartitionChanges;
 import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TopicCatalog;
-import io.streamwright.errors.MisconfiguredInternalTopicException;
-import io.streamwright.errors.MissingSourceTopicException;
-import io.streamwright.errors.TopologyException;
+import io.streamwright.errors.StreamsException;
+import io.streamwright.log.LogTopics;
 import io.streamwright.processor.TaskId;
-import io.streamwright.topology.Blueprint;
-import io.streamwright.topology.SourceNode;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tasks of an application, in which all instances agree: where sources are regular expressions, the leader of a round says which topics
- * match, and all plan with these.
+ * Keeps the application's tasks in step with the topics and partitions on the log.
  *
- * <p>Thread-safe: the plan is replaced as a whole.
+ * <p>The plan changes only in a rebalance. The leader decides which topics match the source patterns, and every instance looks up
+ * their partitions.
+ *
+ * <p>Thread-safe: one rebalance at a time replaces the plan as a whole.
  */
 public final class SharedPlan {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPlan.class);
 
-    private final List<Pattern> patterns;
-    private final TopicCatalog topics;
+    private final Subscription subscription;
+    private final LogTopics topics;
     private final Function<TopicCatalog, AppPlan> planner;
     private final Consumer<List<PlannedTask>> onPlan;
-    // Volatile: replaced under the lock, read by any.
-    private volatile Made made;
+    private final Set<String> reportedTopics = ConcurrentHashMap.newKeySet();
+    // Volatile: replaced by the rebalancing thread, read by any.
+    private volatile Snapshot snapshot;
 
     /**
      * Plans with the topics that exist now.
      *
-     * @param program says which sources are regular expressions
-     * @param topics what exists on the log
-     * @param planner makes a plan with the topics that it is given; throws if they do not fit
-     * @param onPlan told of each plan's tasks, the first one's too
+     * @param planner throws a {@link StreamsException} if the topics do not fit the topology
+     * @param onPlan takes the tasks of each plan, including the first
      */
     public SharedPlan(
-            Blueprint program,
-            TopicCatalog topics,
+            Subscription subscription,
+            LogTopics topics,
             Function<TopicCatalog, AppPlan> planner,
             Consumer<List<PlannedTask>> onPlan) {
-        this.patterns = program.subTopologies().stream()
-                .flatMap(part -> part.nodes().stream())
-                .filter(SourceNode.class::isInstance)
-                .flatMap(source -> ((SourceNode) source).pattern().stream())
-                .toList();
+        this.subscription = subscription;
         this.topics = topics;
         this.planner = planner;
         this.onPlan = onPlan;
-        this.made = plan(matching());
+        Set<String> matching = subscription.matching(topics);
+        Layout layout = new Layout(matching, topics.partitionCounts(subscription.topicsWith(matching)));
+        this.snapshot = new Snapshot(layout, planner.apply(layout));
+        onPlan.accept(current().tasks());
     }
 
-    private Made plan(Set<String> matching) {
-        AppPlan plan = planner.apply(patterns.isEmpty() ? topics : new Matching(matching, topics));
-        onPlan.accept(plan.tasks());
-        return new Made(
-                plan,
-                plan.tasks().stream().collect(Collectors.toUnmodifiableMap(PlannedTask::id, task -> task)),
-                matching);
-    }
-
-    private Set<String> matching() {
-        return patterns.isEmpty()
-                ? Set.of()
-                : topics.names().stream()
-                        .filter(name -> patterns.stream()
-                                .anyMatch(pattern -> pattern.matcher(name).matches()))
-                        .collect(Collectors.toUnmodifiableSet());
-    }
-
-    /** Returns the program's regular expressions. */
     public List<Pattern> patterns() {
-        return patterns;
+        return subscription.patterns();
     }
 
-    /** Returns the plan as it is now. */
     public AppPlan current() {
-        return made.plan();
+        return snapshot.plan();
     }
 
-    /** Returns the tasks as they are now, by id. */
     public Map<TaskId, PlannedTask> tasks() {
-        return made.tasks();
+        return snapshot.tasks();
     }
 
-    /** Returns the topics that match, as far as the plan knows; none if there is nothing to match. */
+    /** Returns the topics that the plan reads through patterns. */
     public Set<String> matched() {
-        return made.matching();
+        return snapshot.layout().names();
     }
 
-    /** This instance leads a round: plans anew if other topics match now. Where these do not fit, all go on without them. */
-    public synchronized void lookAgain() {
-        if (patterns.isEmpty()) {
-            return;
-        }
-        Set<String> now = matching();
-        try {
-            follow(now);
-        } catch (MissingSourceTopicException | MisconfiguredInternalTopicException | TopologyException unfit) {
-            LOG.error(
-                    "the topics that match now cannot be taken up, and the application goes on with {}: it will not start again before"
-                            + " that is mended",
-                    new TreeSet<>(matched()),
-                    unfit);
-        }
+    /** Returns whether a rebalance would change the plan, or find that the application has to stop. */
+    public boolean isOutdated() {
+        return propose().map(proposed -> !proposed.plan().equals(current())).orElse(true);
+    }
+
+    /** Updates the plan before this instance assigns tasks as the leader. */
+    public void refresh() {
+        propose().ifPresent(this::adopt);
     }
 
     /**
-     * Plans with the topics that the leader of a round has found.
+     * Updates the plan for an assignment.
      *
-     * @param matching none if it has said nothing
+     * @return false if the assignment has topics or tasks that this instance cannot see; brokers learn of changes one by one
+     * @throws StreamsException if partitions have changed in a way that the application cannot follow
      */
-    public synchronized void follow(Collection<String> matching) {
-        if (patterns.isEmpty() || matching.isEmpty() || Set.copyOf(matching).equals(matched())) {
-            return;
+    public boolean follow(MemberPart assignment) {
+        Layout layout = lookUp(() -> assignment.matching().isEmpty() ? matched() : assignment.matching());
+        if (!layout.names().containsAll(assignment.matching())
+                || !layout.partitions().keySet().containsAll(layout.names())) {
+            return false;
         }
-        Set<String> before = matched();
-        made = plan(Set.copyOf(matching));
-        LOG.info("other topics match: now={} before={}", new TreeSet<>(matching), new TreeSet<>(before));
+        adopt(plan(layout));
+        return tasks().keySet().containsAll(Sets.union(assignment.active(), assignment.standby()));
     }
 
-    /** A plan, and what it was made with. Immutable. */
-    private record Made(AppPlan plan, Map<TaskId, PlannedTask> tasks, Set<String> matching) {}
+    /** Returns the best plan for the log as it is now; empty if the topics that are already read no longer fit. */
+    private Optional<Snapshot> propose() {
+        Layout found = lookUp(() -> subscription.matching(topics));
+        return tryPlan(found)
+                .or(() -> tryPlan(found.matching(matched())).map(known -> withFittingTopics(known, found)));
+    }
 
-    /** A catalog in which nothing else matches. Thread-safe. */
-    private record Matching(Set<String> names, TopicCatalog topics) implements TopicCatalog {
+    private Optional<Snapshot> tryPlan(Layout layout) {
+        try {
+            return Optional.of(plan(layout));
+        } catch (StreamsException unfit) {
+            // Reported by withFittingTopics if a new topic is the cause, and otherwise by follow.
+            LOG.debug("no plan for partitions={}", layout.partitions(), unfit);
+            return Optional.empty();
+        }
+    }
+
+    private Snapshot withFittingTopics(Snapshot known, Layout found) {
+        Snapshot result = known;
+        for (String topic :
+                new TreeSet<>(Sets.difference(found.names(), known.layout().names()))) {
+            try {
+                result = plan(found.matching(Sets.union(result.layout().names(), Set.of(topic))));
+            } catch (StreamsException unfit) {
+                if (reportedTopics.add(topic)) {
+                    LOG.error(
+                            "topic {} matches a source pattern but is not read, and will prevent the next start: {}",
+                            topic,
+                            unfit.getMessage());
+                }
+            }
+        }
+        return result;
+    }
+
+    /** A deleted topic keeps its last partition count: the readers report it. */
+    private Layout lookUp(Supplier<Set<String>> matching) {
+        Layout known = snapshot.layout();
+        try {
+            Set<String> names = matching.get();
+            Map<String, Integer> partitions = new HashMap<>(known.partitions());
+            partitions.keySet().retainAll(subscription.topicsWith(known.names()));
+            partitions.putAll(topics.partitionCounts(subscription.topicsWith(names)));
+            return new Layout(names, partitions);
+        } catch (ApiException failure) {
+            LOG.warn("cannot look up the input topics, continuing with the known partitions: {}", failure.toString());
+            return known;
+        }
+    }
+
+    private Snapshot plan(Layout layout) {
+        Snapshot known = snapshot;
+        if (layout.equals(known.layout())) {
+            return known;
+        }
+        PartitionChanges.requireSafe(known.plan(), layout);
+        return new Snapshot(layout, planner.apply(layout));
+    }
+
+    private void adopt(Snapshot next) {
+        AppPlan before = current();
+        snapshot = next;
+        if (!next.plan().equals(before)) {
+            onPlan.accept(next.plan().tasks());
+            LOG.info(
+                    "input topics changed partitions={} was={}",
+                    next.plan().inputPartitions(any -> true),
+                    before.inputPartitions(any -> true));
+        }
+    }
+
+    private record Snapshot(Layout layout, AppPlan plan, Map<TaskId, PlannedTask> tasks) {
+        Snapshot(Layout layout, AppPlan plan) {
+            this(layout, plan, Maps.uniqueIndex(plan.tasks(), PlannedTask::id));
+        }
+    }
+
+    /** The log's metadata at one moment; {@code names} has only the topics that patterns may match. */
+    private record Layout(Set<String> names, Map<String, Integer> partitions) implements TopicCatalog {
+        Layout matching(Set<String> topics) {
+            return new Layout(Set.copyOf(topics), partitions);
+        }
+
         @Override
         public OptionalInt partitionCount(String topic) {
-            return topics.partitionCount(topic);
+            Integer count = partitions.get(topic);
+            return count == null ? OptionalInt.empty() : OptionalInt.of(count);
         }
     }
 }

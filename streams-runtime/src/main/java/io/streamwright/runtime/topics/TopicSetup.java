@@ -1,5 +1,8 @@
 package io.streamwright.runtime.topics;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TopicCatalog;
 import io.streamwright.log.LogTopics;
@@ -14,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The topics of the log, as an application needs them.
+ * Looks up or creates the topics of an application.
  *
- * <p>Thread-safe: holds nothing that changes.
+ * <p>Thread-safe: the partition counts of output topics are atomics, which all tasks share so that they partition keys alike.
  */
 public final class TopicSetup implements TopicCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(TopicSetup.class);
@@ -24,6 +27,8 @@ public final class TopicSetup implements TopicCatalog {
     private final LogTopics topics;
     private final boolean autoCreate;
     private final int defaultPartitions;
+    private final Map<String, Integer> internalPartitions = new ConcurrentHashMap<>();
+    private final Map<String, AtomicInteger> outputPartitions = new ConcurrentHashMap<>();
 
     public TopicSetup(LogTopics topics, boolean autoCreate, int defaultPartitions) {
         this.topics = topics;
@@ -38,9 +43,8 @@ public final class TopicSetup implements TopicCatalog {
 
     @Override
     public OptionalInt partitionCount(String topic) {
-        return topics.describe(topic)
-                .map(spec -> OptionalInt.of(spec.partitions()))
-                .orElse(OptionalInt.empty());
+        Integer count = topics.partitionCounts(Set.of(topic)).get(topic);
+return count == null ? OptionalInt.empty() : OptionalInt.of(count);
     }
 
     /**
@@ -52,6 +56,7 @@ public final class TopicSetup implements TopicCatalog {
     public int createMissing(List<TopicSpec> internalTopics) {
         int created = 0;
         for (TopicSpec topic : internalTopics) {
+internalPartitions.put(topic.name(), topic.partitions());
             if (partitionCount(topic.name()).isEmpty()) {
                 create(topic);
                 created++;
@@ -61,11 +66,37 @@ public final class TopicSetup implements TopicCatalog {
     }
 
     /**
-     * Returns how many partitions an output topic has; creates it if there is none and that is allowed.
+     * Returns a live view of an output topic's partition count. Creates the topic if it is missing and that is allowed.
      *
      * @throws UnknownTopicOrPartitionException if there is none and it may not be created
      */
-    public int outputPartitions(String topic) {
+    public IntSupplier outputPartitions(String topic) {
+        int count = lookUpOrCreate(topic);
+        Integer planned = internalPartitions.get(topic);
+        if (planned != null) {
+            // No task reads a partition that was added to a repartition topic.
+            return new AtomicInteger(planned)::get;
+        }
+        return update(topic, count)::get;
+    }
+
+    /** Updates the views that {@link #outputPartitions} has returned. */
+    public void refreshOutputs() {
+        if (!outputPartitions.isEmpty()) {
+            topics.partitionCounts(Set.copyOf(outputPartitions.keySet())).forEach(this::update);
+        }
+    }
+
+    private AtomicInteger update(String topic, int count) {
+        AtomicInteger shared = outputPartitions.computeIfAbsent(topic, name -> new AtomicInteger(count));
+        int before = shared.getAndSet(count);
+        if (before != count) {
+            LOG.info("output topic {} has partitions={} was={}", topic, count, before);
+        }
+        return shared;
+    }
+
+    private int lookUpOrCreate(String topic) {
         OptionalInt existing = partitionCount(topic);
         if (existing.isPresent()) {
             return existing.getAsInt();

@@ -1,11 +1,13 @@
 package io.streamwright.task.output;
 
 import io.streamwright.log.KeyPartitioner;
+import java.util.Arrays;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic that a task writes, with its partitions made once and not for every record.
+ * The current partitions of a topic that a task writes.
  *
  * <p>Owner: the task.
  */
@@ -13,15 +15,13 @@ final class OutputTopic {
     private static final int RECORDS_BEFORE_NEXT_PARTITION = 256;
 
     private final String name;
-    private final TopicPartition[] partitions;
+    private final IntSupplier partitionCount;
+    private TopicPartition[] partitions = {};
     private int recordsWithoutKey;
 
-    OutputTopic(String name, int partitionCount) {
+    OutputTopic(String name, IntSupplier partitionCount) {
         this.name = name;
-        this.partitions = new TopicPartition[partitionCount];
-        for (int partition = 0; partition < partitionCount; partition++) {
-            partitions[partition] = new TopicPartition(name, partition);
-        }
+        this.partitionCount = partitionCount;
     }
 
     String name() {
@@ -29,24 +29,30 @@ final class OutputTopic {
     }
 
     int partitionCount() {
-        return partitions.length;
+        int count = partitionCount.getAsInt();
+        if (count > partitions.length) {
+            partitions = new TopicPartition[count];
+            Arrays.setAll(partitions, partition -> new TopicPartition(name, partition));
+        }
+        return count;
     }
 
     boolean hasPartition(int partition) {
-        return partition >= 0 && partition < partitions.length;
+        return partition >= 0 && partition < partitionCount();
     }
 
     TopicPartition partition(int partition) {
         return partitions[partition];
     }
 
-    /** Returns where a record goes that nobody chose a partition for: by its key, if it has one. */
+    /** Returns the default partition for a record. */
     TopicPartition partitionOf(byte @Nullable [] key) {
-        return partitions[key == null ? nextWithoutKey() : KeyPartitioner.partition(key, partitions.length)];
+        int count = partitionCount();
+        return partitions[key == null ? nextWithoutKey(count) : KeyPartitioner.partition(key, count)];
     }
 
     /** Records without a key go to one partition for a while, then to the next, so that batches fill. */
-    private int nextWithoutKey() {
-        return ((recordsWithoutKey++ & Integer.MAX_VALUE) / RECORDS_BEFORE_NEXT_PARTITION) % partitions.length;
+    private int nextWithoutKey(int count) {
+        return ((recordsWithoutKey++ & Integer.MAX_VALUE) / RECORDS_BEFORE_NEXT_PARTITION) % count;
     }
 }

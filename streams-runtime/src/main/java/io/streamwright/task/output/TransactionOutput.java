@@ -3,7 +3,8 @@ package io.streamwright.task.output;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
@@ -24,16 +25,16 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionOutput implements Output {
     private final Map<String, OutputTopic> known = new HashMap<>();
     private final Appending transaction;
-    private final ToIntFunction<String> partitionCount;
+    private final Function<String, IntSupplier> partitionCount;
     private @Nullable OutputTopic lastUsed;
 
     /**
      * Makes an output that knows no topic yet.
      *
      * @param transaction takes the records
-     * @param partitionCount asks the log how many partitions a topic has, which may create it; throws if there is no such topic
+     * @param partitionCount looks up a topic, which may create it, and returns a live view of its partition count; throws if there is no such topic
      */
-    public TransactionOutput(Appending transaction, ToIntFunction<String> partitionCount) {
+    public TransactionOutput(Appending transaction, Function<String, IntSupplier> partitionCount) {
         this.transaction = transaction;
         this.partitionCount = partitionCount;
     }
@@ -44,7 +45,7 @@ public final class TransactionOutput implements Output {
             return null;
         }
         try {
-            OutputTopic found = new OutputTopic(topic, partitionCount.applyAsInt(topic));
+            OutputTopic found = new OutputTopic(topic, partitionCount.apply(topic));
             known.put(topic, found);
             return null;
         } catch (UnknownTopicOrPartitionException | InvalidTopicException refusal) {

@@ -1,6 +1,7 @@
 package io.streamwright.runtime.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.assign.GroupFormat;
 import io.streamwright.assign.GroupLeader;
@@ -46,7 +47,7 @@ final class GroupSeatTest {
                         Set::of,
                         Clock.system(),
                         program),
-                part -> {},
+                part -> TASKS.containsAll(part.active()),
                 refusal -> asked.add(seatThatAsks().isAskedByThisThread()),
                 ends::add,
                 Clock.system());
@@ -90,6 +91,15 @@ final class GroupSeatTest {
         assertThat(runs).isEmpty();
         assertThat(seat.wantsRound()).isTrue();
         assertThat(generation()).isNegative();
+    }
+
+    @Test
+    void assignmentWithAPartitionThatIsNotVisibleYet_isSkippedAndAnotherRebalanceFollows() {
+        seat.assigned(7, GroupFormat.write(part(Set.of(new TaskId(0, 2)), ""), "mine"));
+
+        assertThat(runs).isEmpty();
+        assertThat(ends).isEmpty();
+        await().until(seat::wantsRound);
     }
 
     @Test

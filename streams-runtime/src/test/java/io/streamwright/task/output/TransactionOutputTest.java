@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
@@ -36,7 +37,7 @@ class TransactionOutputTest {
             },
             this::partitionCount);
 
-    private int partitionCount(String topic) {
+    private IntSupplier partitionCount(String topic) {
         lookups.add(topic);
         if (topic.equals("secret")) {
             throw new TopicAuthorizationException(topic);
@@ -45,7 +46,7 @@ class TransactionOutputTest {
         if (count == null) {
             throw new UnknownTopicOrPartitionException("no topic " + topic);
         }
-        return count;
+        return () -> count;
     }
 
     @Test

@@ -1,0 +1,48 @@
+package io.streamwright.assign;
+
+import io.streamwright.errors.TopologyException;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** Decides whether a running application can follow a change in the partitions of its inputs. */
+public final class PartitionChanges {
+    /** What to do when an input of a store has been given more partitions, which Kafka cannot undo. */
+    public static final String REMEDY =
+            "Stop all instances and reset the application, or use a new application.id. Existing records"
+                    + " stay in their old partitions, so add repartition() before the stateful operator if they are processed again";
+
+    private PartitionChanges() {}
+
+    /**
+     * Checks that only the inputs of stateless sub-topologies have changed.
+     *
+     * @throws TopologyException naming the topic and the stores that depend on it
+     */
+    public static void requireSafe(AppPlan running, TopicCatalog now) {
+        running.inputPartitions(part -> !part.stores().isEmpty()).forEach((topic, before) -> {
+            int count = now.partitionCount(topic).orElse(before);
+            if (count != before) {
+                throw new TopologyException("topic " + topic + " went from " + before + " to " + count
+                        + " partitions, so its keys no longer reach the tasks that hold their state in stores "
+                        + storesBehind(running, topic) + ". " + REMEDY);
+            }
+        });
+        running.globalInputs()
+                .forEach((input, store) -> now.partitionCount(input.topic()).ifPresent(count -> {
+                    if (input.partition() >= count
+                            || !running.globalInputs().containsKey(new TopicPartition(input.topic(), count - 1))) {
+                        throw new TopologyException("topic " + input.topic() + " of global store " + store + " now has "
+                                + count + " partitions. Restart the application to read them");
+                    }
+                }));
+    }
+
+    private static Set<String> storesBehind(AppPlan plan, String topic) {
+        return plan.tasks().stream()
+                .filter(task -> task.inputs().containsKey(new TopicPartition(topic, 0)))
+                .flatMap(task -> task.subTopology().stores().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

@@ -1,0 +1,59 @@
+package io.streamwright.assign;
+
+import java.util.ArrayList;
+import io.streamwright.topology.Blueprint;
+import java.util.stream.Collectors;
+import com.google.common.collect.ImmutableSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import io.streamwright.log.LogTopics;
+import java.util.regex.Pattern;
+import java.util.Set;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopicRef;
+import com.google.common.collect.Iterables;
+
+/** The topics whose partitions determine an application's tasks. Immutable. */
+public final class Subscription {
+    private final Set<String> namedTopics = new LinkedHashSet<>();
+    private final Set<String> internalTopics = new LinkedHashSet<>();
+    private final List<Pattern> patterns = new ArrayList<>();
+
+    public Subscription(Blueprint topology, String applicationId) {
+        for (SubTopology part : Iterables.concat(topology.subTopologies(), topology.globals())) {
+            for (SourceNode source : SourceTopics.sources(part)) {
+                source.topics().forEach(topic -> add(topic, applicationId));
+                source.pattern().ifPresent(patterns::add);
+            }
+        }
+        topology.stores().values().stream()
+                .filter(store -> !store.processors().isEmpty())
+                .flatMap(store -> store.changelog().stream())
+                .forEach(topic -> add(topic, applicationId));
+    }
+
+    private void add(TopicRef topic, String applicationId) {
+        (topic.internal() ? internalTopics : namedTopics).add(topic.resolve(applicationId));
+    }
+
+    public List<Pattern> patterns() {
+        return List.copyOf(patterns);
+    }
+
+    /** Returns the topics that match a source pattern now, except the application's internal topics. */
+    public Set<String> matching(LogTopics topics) {
+        if (patterns.isEmpty()) {
+            return Set.of();
+        }
+        return topics.names().stream()
+                .filter(name -> !internalTopics.contains(name))
+                .filter(name -> patterns.stream().anyMatch(pattern -> pattern.matcher(name).matches()))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns all input and internal topics, given those that match a pattern. */
+    public Set<String> topicsWith(Set<String> matching) {
+        return ImmutableSet.copyOf(Iterables.concat(namedTopics, matching, internalTopics));
+    }
+}
