@@ -160,6 +160,12 @@ interface EngineSettingNames {
     String ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG = "ensure.explicit.internal.resource.naming";
 
     /**
+     * Stores that may start although the deployment check finds them incompatible with their existing state. Their results may be
+     * incomplete. List of store names; default: none.
+     */
+    String DEPLOYMENT_ACCEPTED_CHANGES_CONFIG = "deployment.accepted.changes";
+
+    /**
      * Sees the supplier of every processor, and may put another one in its place (KIP-1112): a class of {@link
      * io.streamwright.processor.api.ProcessorWrapper}. It is asked for topologies that have a {@link TopologyConfig}. Class; default:
      * none.

@@ -4,6 +4,7 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import static org.apache.kafka.common.config.ConfigDef.Type.CLASS;
+import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import io.streamwright.Setting.Presence;
@@ -30,6 +31,13 @@ final class TopologySettings {
                     false,
                     HIGH,
                     "Whether internal topics and stores whose names are generated are refused."),
+            new Setting(
+                    StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG,
+                    LIST,
+                    Presence.defaultsTo(List.of()),
+                    LOW,
+                    Rule.any("names of stores"),
+                    "Stores that may start although they are incompatible with their existing state."),
             new Setting(
                     StreamsConfig.PROCESSOR_WRAPPER_CLASS_CONFIG,
                     CLASS,

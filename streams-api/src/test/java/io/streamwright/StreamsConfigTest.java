@@ -97,6 +97,7 @@ final class StreamsConfigTest {
                 "application.id", "a", "bootstrap.servers", "host:9092", "processing.guarantee", "exactly_once_v2"));
         Set<String> ourOwn = Set.of(
                 "application.id",
+                "deployment.accepted.changes",
                 "bootstrap.servers",
                 "state.dir",
                 "default.timestamp.extractor",

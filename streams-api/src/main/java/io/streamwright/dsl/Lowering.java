@@ -56,6 +56,7 @@ import io.streamwright.state.StoreBuilder;
 import io.streamwright.topology.RepartitionTopic;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.StoreContent;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyGraph;
 import java.util.ArrayList;
@@ -104,7 +105,20 @@ final class Lowering implements PlanNode.Cases {
     static Topology lower(Plan plan, Set<Optimization> optimizations, Topology topology) {
         Lowering lowering = new Lowering(Rewriting.rewrite(plan, optimizations), topology);
         lowering.plan.inTurn().forEach(node -> node.match(lowering));
+        lowering.describeStores();
         return lowering.topology;
+    }
+
+    private void describeStores() {
+        for (PlanNode node : plan.nodes()) {
+            if (node instanceof TableNode table) {
+                Optional<String> topic =
+                        table instanceof TableSource source ? Optional.of(source.topic()) : Optional.empty();
+                roles.storeOf(table)
+                        .ifPresent(store ->
+                                graph.describeStore(store.storeName(), new StoreContent(store.windows(), topic)));
+            }
+        }
     }
 
     @Override

@@ -48,7 +48,8 @@ record PlannedCogroupSessions<K extends @Nullable Object, V extends @Nullable Ob
         return streams.aggregate(
                 named,
                 settings.givenName(),
-                storeName -> settings.in(storeName, known, windows, emission),
+                storeName ->
+                        settings.in(storeName, known, windows, emission).inWindows(PlannedSessions.definition(windows)),
                 new SerdePair<>(PlannedSessions.windowed(known.key()), known.value()),
                 OptionalLong.of(PlannedSessions.graceMs(windows)),
                 (aggregator, role) -> AggregateSessions.aggregating(

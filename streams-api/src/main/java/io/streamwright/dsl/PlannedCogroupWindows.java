@@ -42,7 +42,8 @@ record PlannedCogroupWindows<K extends @Nullable Object, V extends @Nullable Obj
         return streams.aggregate(
                 named,
                 settings.givenName(),
-                storeName -> settings.in(storeName, known, PlannedTimeWindows.span(windowing), emission),
+                storeName -> settings.in(storeName, known, PlannedTimeWindows.span(windowing), emission)
+                        .inWindows(windowing.definition()),
                 new SerdePair<>(PlannedTimeWindows.windowed(known.key(), windowing), known.value()),
                 OptionalLong.of(windowing.graceMs()),
                 (aggregator, role) -> AggregateWindows.aggregating(

@@ -113,7 +113,7 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
                 prefix,
                 named,
                 settings.givenName(),
-                storeName -> settings.in(storeName, known, windows, emission),
+                storeName -> settings.in(storeName, known, windows, emission).inWindows(definition(windows)),
                 new SerdePair<>(windowed(known.key()), known.value()),
                 TableOperation.inWindows(
                         graceMs(windows),
@@ -123,6 +123,11 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
     /** Returns how long sessions take records after their end. */
     static long graceMs(SessionWindows windows) {
         return LongMath.saturatedAdd(windows.inactivityGap(), windows.gracePeriodMs());
+    }
+
+    /** As {@code Windowing.definition()}. */
+    static String definition(SessionWindows windows) {
+        return "gap " + windows.inactivityGap() + " ms";
     }
 
     /** Returns the serde of the sessions of a key. */

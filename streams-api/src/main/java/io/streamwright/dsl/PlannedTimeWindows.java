@@ -94,7 +94,8 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
                 prefix,
                 named,
                 settings.givenName(),
-                storeName -> settings.in(storeName, known, span(windowing), emission),
+                storeName ->
+                        settings.in(storeName, known, span(windowing), emission).inWindows(windowing.definition()),
                 new SerdePair<>(windowed(known.key(), windowing), known.value()),
                 TableOperation.inWindows(
                         windowing.graceMs(), role -> AggregateWindows.aggregating(windowing, emission, adding, role)));

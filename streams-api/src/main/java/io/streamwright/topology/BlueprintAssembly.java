@@ -60,9 +60,13 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
      * @param groups the nodes of each sub-topology, by id
      * @param globalKeepers the processors that keep global stores
      * @param copartitionedSources the sources whose topics must have equally many partitions
+     * @param contents what the DSL keeps in stores, by their names
      */
     Blueprint assemble(
-            List<List<TopologyNode>> groups, Set<String> globalKeepers, List<Set<String>> copartitionedSources) {
+            List<List<TopologyNode>> groups,
+            Set<String> globalKeepers,
+            List<Set<String>> copartitionedSources,
+            Map<String, StoreContent> contents) {
         List<SubTopology> parts = new ArrayList<>();
         List<SubTopology> globals = new ArrayList<>();
         for (int id = 0; id < groups.size(); id++) {
@@ -73,8 +77,14 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
             (isGlobal ? globals : parts).add(new SubTopology(id, complete, storesUsedBy(group), callSitesOf(group)));
         }
         Map<String, StoreNode> storeNodes = new HashMap<>();
-        stores.forEach((name, builder) ->
-                storeNodes.put(name, new StoreNode(builder, usersOf(name), sourceAsChangelog(name), keeperOf(name))));
+        stores.forEach((name, builder) -> storeNodes.put(
+                name,
+                new StoreNode(
+                        builder,
+                        usersOf(name),
+                        sourceAsChangelog(name),
+                        keeperOf(name),
+                        contents.getOrDefault(name, StoreContent.UNKNOWN))));
         checkRepartitionTopics();
         checkChangelogSources();
         return new Blueprint(parts, globals, storeNodes, repartitionTopics, copartitionedTopics(copartitionedSources));

@@ -15,12 +15,14 @@ import java.util.Set;
  *     writes no changelog of its own
  * @param restoredThrough the processor that the records of that topic go through when the store is restored, as they did when they
  *     first came; empty if the store is restored from the records as they are
+ * @param content what the DSL keeps in it
  */
 public record StoreNode(
         StoreBuilder<?> builder,
         Set<String> processors,
         Optional<TopicRef> sourceAsChangelog,
-        Optional<String> restoredThrough) {
+        Optional<String> restoredThrough,
+        StoreContent content) {
     public StoreNode {
         processors = Set.copyOf(processors);
     }
@@ -28,7 +30,7 @@ public record StoreNode(
     /** Returns the same, with a store as settings ask for it if the program left that open. */
     StoreNode of(DslStoreSuppliers kind, boolean headers) {
         return builder instanceof DefaultedStoreBuilder open
-                ? new StoreNode(open.as(kind, headers), processors, sourceAsChangelog, restoredThrough)
+                ? new StoreNode(open.as(kind, headers), processors, sourceAsChangelog, restoredThrough, content)
                 : this;
     }
 

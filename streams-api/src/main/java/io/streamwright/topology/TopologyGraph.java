@@ -50,6 +50,7 @@ public final class TopologyGraph {
     private final Map<String, String> changelogSources = new LinkedHashMap<>();
     private final List<Set<String>> copartitionedSources = new ArrayList<>();
     private final Map<String, CallSite> callSites = new HashMap<>();
+    private final Map<String, StoreContent> storeContents = new HashMap<>();
     private GeneratedNames generatedNames = GeneratedNames.NONE;
     private final ProcessorWrapper wrapper;
 
@@ -388,6 +389,11 @@ public final class TopologyGraph {
         copartitionedSources.add(Set.copyOf(sources));
     }
 
+    /** Notes what the DSL keeps in a store. */
+    public void describeStore(String store, StoreContent content) {
+        storeContents.put(store, content);
+    }
+
     /** Lets a store be restored from a topic that the program reads anyway, instead of from a changelog of its own. */
     public void useSourceAsChangelog(String store, String topic) {
         if (changelogSources.putIfAbsent(store, topic) != null) {
@@ -403,7 +409,8 @@ public final class TopologyGraph {
      */
     public Blueprint blueprint() {
         return new BlueprintAssembly(stores, storesOf, repartitionTopics, changelogSources, readOnlyKeepers, callSites)
-                .assemble(groups(nodesToRun()), Set.copyOf(globalKeepers.values()), copartitionedSources);
+                .assemble(
+                        groups(nodesToRun()), Set.copyOf(globalKeepers.values()), copartitionedSources, storeContents);
     }
 
     /** Takes down which names the program left to be generated. */

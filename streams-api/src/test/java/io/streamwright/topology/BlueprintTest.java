@@ -98,7 +98,8 @@ class BlueprintTest {
         assertThat(blueprint.subTopologies().get(0).stores()).isEmpty();
         assertThat(blueprint.subTopologies().get(1).stores()).containsExactly("counts");
         assertThat(blueprint.stores().get("counts"))
-                .isEqualTo(new StoreNode(counts, Set.of("p2"), Optional.empty(), Optional.empty()));
+                .isEqualTo(
+                        new StoreNode(counts, Set.of("p2"), Optional.empty(), Optional.empty(), StoreContent.UNKNOWN));
         assertThat(blueprint.stores().get("unused").processors()).isEmpty();
         ProcessorNode user =
                 (ProcessorNode) blueprint.subTopologies().get(1).nodes().get(1);

@@ -1,21 +1,24 @@
 package io.streamwright.assign;
 
-import java.util.ArrayList;
-import io.streamwright.topology.Blueprint;
-import java.util.stream.Collectors;
 import com.google.common.collect.ImmutableSet;
-import java.util.LinkedHashSet;
-import java.util.List;
+import com.google.common.collect.Iterables;
 import io.streamwright.log.LogTopics;
-import java.util.regex.Pattern;
-import java.util.Set;
+import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
-import com.google.common.collect.Iterables;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The topics whose partitions determine an application's tasks. Immutable. */
 public final class Subscription {
+    /** Ends the name of an application's deployment record. Reset tools, including Kafka's, take it for an internal topic. */
+    public static final String DEPLOYMENT_TOPIC_SUFFIX = "-streamwright-deployment-changelog";
+
     private final Set<String> namedTopics = new LinkedHashSet<>();
     private final Set<String> internalTopics = new LinkedHashSet<>();
     private final List<Pattern> patterns = new ArrayList<>();
@@ -41,14 +44,15 @@ public final class Subscription {
         return List.copyOf(patterns);
     }
 
-    /** Returns the topics that match a source pattern now, except the application's internal topics. */
+    /** Returns the topics that match a source pattern now, except the application's internal topics and deployment records. */
     public Set<String> matching(LogTopics topics) {
         if (patterns.isEmpty()) {
             return Set.of();
         }
         return topics.names().stream()
-                .filter(name -> !internalTopics.contains(name))
-                .filter(name -> patterns.stream().anyMatch(pattern -> pattern.matcher(name).matches()))
+                .filter(name -> !internalTopics.contains(name) && !name.endsWith(DEPLOYMENT_TOPIC_SUFFIX))
+                .filter(name -> patterns.stream()
+                        .anyMatch(pattern -> pattern.matcher(name).matches()))
                 .collect(Collectors.toUnmodifiableSet());
     }
 

@@ -59,8 +59,21 @@ public interface LogClient extends AutoCloseable {
      */
     default GroupMembership join(MemberOptions options, GroupParticipant participant) {
         LoneRounds alone = new LoneRounds(join(options), participant);
-        alone.requestRound();
+        try {
+            alone.requestRound();
+        } catch (Throwable failure) {
+            alone.close();
+            throw failure;
+        }
         return alone;
+    }
+
+    /**
+     * Returns the client for records that the engine keeps about the application itself. A wrapper that injects faults into processing
+     * returns the client that it wraps. The caller does not close it.
+     */
+    default LogClient forBookkeeping() {
+        return this;
     }
 
     /** Returns whether several members can share a group's work; else whoever joins is alone. */

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.topics.TopicWatcher;
 import io.streamwright.assign.InternalTopicSettings;
 import com.google.common.collect.Sets;
@@ -91,6 +92,8 @@ Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
                 support.clock(),
                 () -> support.lifecycle().state().isRunningOrRebalancing());
         SharedPlan plan = calls.make("look up the topics", () -> plan(log));
+        var deployment = new DeploymentCheck(program, plan.current(), config, log.forBookkeeping(), support.clock());
+        calls.make("check the deployment", deployment::verify).log();
         TaskFactory factory = new TaskFactory(
                 program,
                 settings,
@@ -106,11 +109,10 @@ Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
                 () -> log.hasSharedGroups() ? logged(infos(plan)) : Set.of(),
                 task -> positionsOnDisk(task, opener));
         AbandonedState abandoned = abandoned(localState);
-        GroupSeat seat = seat(app, plan, localState, abandoned);
+        GroupSeat seat = seat(app, plan, localState, abandoned, () -> calls.run("record the deployment", deployment::record));
         app.seat(seat);
         // Before the group is joined: topics that come up later would begin another generation of it.
-        calls.make(
-                "create the internal topics",
+        calls.run("create the internal topics",
                 () -> topics.createMissing(plan.current().internalTopics()));
         app.stopOnRelease(abandoned::close);
         app.joined(calls.make("join the group", () -> log.join(member(plan), seat)));
@@ -183,8 +185,8 @@ app.startLoops();
                 localState::changed);
     }
 
-    private GroupSeat seat(RunningApp app, SharedPlan plan, LocalState localState, AbandonedState abandoned) {
-        Uuid drawn = Uuid.randomUuid();
+    private GroupSeat seat(RunningApp app, SharedPlan plan, LocalState localState, AbandonedState abandoned, Runnable beforeTasksOpen) {
+Uuid drawn = Uuid.randomUuid();
         UUID process = new UUID(drawn.getMostSignificantBits(), drawn.getLeastSignificantBits());
         String host = config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG);
         Instance instance = new Instance(
@@ -207,7 +209,8 @@ app.startLoops();
                     if (!plan.follow(part)) {
 return false;
 }
-                    abandoned.tasksHere(Sets.union(part.active(), part.standby()));
+                    beforeTasksOpen.run();
+abandoned.tasksHere(Sets.union(part.active(), part.standby()));
                     part.active().forEach(localState::changed);
                     support.localTasks().assigned(part);
 return true;

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * The calls of the log with which an application begins: one that fails and may be retried is made again, for at most {@code
  * task.timeout.ms}.
  *
- * <p>Owner: the starting thread.
+ * <p>Thread-safe.
  */
 final class StartCalls {
     private static final Logger LOG = LoggerFactory.getLogger(StartCalls.class);
@@ -55,6 +55,14 @@ final class StartCalls {
                 Pause.forMs(rules.backoffMs(attempt));
             }
         }
+    }
+
+    /** As {@link #make}, for a call without a result. */
+    void run(String what, Runnable call) {
+        make(what, () -> {
+            call.run();
+            return true;
+        });
     }
 
     private boolean isRetriable(KafkaException error) {

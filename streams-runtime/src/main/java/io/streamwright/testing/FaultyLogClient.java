@@ -34,6 +34,11 @@ final class FaultyLogClient implements LogClient {
     }
 
     @Override
+    public LogClient forBookkeeping() {
+        return log.forBookkeeping();
+    }
+
+    @Override
     public boolean hasSharedGroups() {
         return log.hasSharedGroups();
     }

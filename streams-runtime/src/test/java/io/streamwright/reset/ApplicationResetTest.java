@@ -130,7 +130,7 @@ final class ApplicationResetTest {
             // then
             assertThat(plan.offsets()).containsExactly(Map.entry(PARTITION, 0L));
             assertThat(plan.lines())
-                    .hasSize(4)
+                    .hasSize(5)
                     .anyMatch(line -> line.endsWith("resets-counts-changelog"))
                     .anyMatch(line -> line.endsWith("resets-counts-repartition"));
             assertThat(directory.resolve("resets")).doesNotExist();

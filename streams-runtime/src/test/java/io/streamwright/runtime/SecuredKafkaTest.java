@@ -25,6 +25,7 @@ import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.ResetPlan;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.runtime.StreamsApp.State;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,6 +132,24 @@ final class SecuredKafkaTest {
     }
 
     @Test
+    void internalTopicsCreatedByHand_runWithoutADeploymentRecordUntilItsTopicExists() throws InterruptedException {
+        broker.allowOnly(rights.stream().filter(right -> !isCreate(right)).toList());
+        harness.createTopic(ID + "-grouped-repartition", 1);
+        harness.createTopic(ID + "-counted-changelog", 1);
+        write();
+
+        runToEnd(app());
+        assertExact();
+
+        harness.createTopic(DeploymentTopic.nameFor(ID), 1);
+        runToEnd(app());
+        assertThat(harness.read(DeploymentTopic.nameFor(ID)))
+                .singleElement()
+                .asString()
+                .startsWith("counted=");
+    }
+
+    @Test
     void reset_needsTwoRightsMore() throws InterruptedException {
         broker.allowOnly(rights);
         write();
@@ -144,7 +163,7 @@ final class SecuredKafkaTest {
                 .reading(Set.of(IN), StartingPoint.earliest())
                 .run();
 
-        assertThat(done.deletedTopics()).hasSize(2);
+        assertThat(done.deletedTopics()).hasSize(3).contains(DeploymentTopic.nameFor(ID));
         assertThat(done.offsets()).containsValue(0L);
     }
 

@@ -15,6 +15,7 @@ import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
 import io.streamwright.state.VersionedBytesStoreSupplier;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.utils.Bytes;
@@ -72,7 +73,8 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
                 cachingEnabled,
                 () -> builder(name, serdes, supplier -> byTime(supplier, life)),
                 OptionalLong.empty(),
-                OptionalLong.of(timeToLive.toMillis()));
+                OptionalLong.of(timeToLive.toMillis()),
+                Optional.empty());
     }
 
     /**

@@ -1,8 +1,5 @@
 package io.streamwright.runtime.topics;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntSupplier;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TopicCatalog;
 import io.streamwright.log.LogTopics;
@@ -11,6 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
@@ -44,25 +44,22 @@ public final class TopicSetup implements TopicCatalog {
     @Override
     public OptionalInt partitionCount(String topic) {
         Integer count = topics.partitionCounts(Set.of(topic)).get(topic);
-return count == null ? OptionalInt.empty() : OptionalInt.of(count);
+        return count == null ? OptionalInt.empty() : OptionalInt.of(count);
     }
 
     /**
      * Creates what is missing of the application's internal topics.
      *
      * @param internalTopics all of them
-     * @return how many were created
      */
-    public int createMissing(List<TopicSpec> internalTopics) {
-        int created = 0;
+    public void createMissing(List<TopicSpec> internalTopics) {
+
         for (TopicSpec topic : internalTopics) {
-internalPartitions.put(topic.name(), topic.partitions());
+            internalPartitions.put(topic.name(), topic.partitions());
             if (partitionCount(topic.name()).isEmpty()) {
                 create(topic);
-                created++;
             }
         }
-        return created;
     }
 
     /**

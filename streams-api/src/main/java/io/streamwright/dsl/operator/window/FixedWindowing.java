@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.window;
 
+import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.UnlimitedWindows;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windows;
@@ -26,6 +27,15 @@ record FixedWindowing(Windows<?> windows) implements Windowing {
     @Override
     public boolean isSliding() {
         return false;
+    }
+
+    @Override
+    public String definition() {
+        if (windows instanceof UnlimitedWindows unlimited) {
+            return "unlimited from " + unlimited.startMs;
+        }
+        return "size " + windows.size() + " ms, "
+                + (windows instanceof TimeWindows time ? "advance " + time.advanceMs + " ms" : "custom");
     }
 
     @Override

@@ -52,6 +52,11 @@ record SlidingWindowing(SlidingWindows windows) implements Windowing {
     }
 
     @Override
+    public String definition() {
+        return "size " + windows.timeDifferenceMs() + " ms, sliding";
+    }
+
+    @Override
     public boolean close() {
         return true;
     }

@@ -27,6 +27,9 @@ public sealed interface Windowing permits FixedWindowing, SlidingWindowing {
     /** Returns whether windows begin and end with the records. */
     boolean isSliding();
 
+    /** Describes the window boundaries, without the grace period. The text is stored, and compared with that of later deployments. */
+    String definition();
+
     /** Returns whether there is an end to wait for. */
     boolean close();
 

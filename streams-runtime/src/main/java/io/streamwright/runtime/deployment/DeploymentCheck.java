@@ -1,0 +1,209 @@
+package io.streamwright.runtime.deployment;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.StreamsConfig;
+import io.streamwright.assign.AppPlan;
+import io.streamwright.assign.Subscription;
+import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.loop.Clock;
+import io.streamwright.topology.Blueprint;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares a topology with the application's deployment record, which it keeps up to date.
+ *
+ * <p>{@link #verify} runs before internal topics are created, so a refused deployment changes nothing. {@link #record} runs when the
+ * group has admitted the instance and before its tasks open, so the record covers all state that is ever written.
+ *
+ * <p>Thread-safe: one lock.
+ */
+public final class DeploymentCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(DeploymentCheck.class);
+
+    private static final Pattern INTERNAL_TOPIC =
+            Pattern.compile(".+-(changelog|repartition|(?i:subscription-(registration|response))(-\\d+)?-topic)");
+
+    private final String applicationId;
+    private final AppPlan plan;
+    private final SortedMap<String, PlannedStore> stores;
+    private final Set<String> acceptedChanges;
+    private final LogTopics topics;
+    private final DeploymentTopic deploymentTopic;
+    private boolean needsRecording;
+
+    public DeploymentCheck(Blueprint topology, AppPlan plan, StreamsConfig config, LogClient log, Clock clock) {
+        this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
+        this.plan = plan;
+        this.stores = PlannedStore.allOf(topology, plan, applicationId);
+        this.acceptedChanges = Set.copyOf(config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG));
+        this.topics = log.topics();
+        this.deploymentTopic = new DeploymentTopic(log, config, clock);
+    }
+
+    /**
+     * Finds the stores and internal topics that are kept, new or orphaned. May be repeated after a retriable error.
+     *
+     * @throws IncompatibleDeploymentException if a store cannot continue from its state
+     */
+    public synchronized DeploymentReport verify() {
+        Comparison comparison = compatibleComparison();
+        if (topics.areMadeByOthers()) { // the embedded log expires no records
+            stores.values().forEach(store -> checkRetention(store, comparison.report()));
+        }
+        needsRecording = comparison.hasChanges();
+        return comparison.report();
+    }
+
+    /**
+     * Records the verified topology, unless the record is up to date. May be repeated after a retriable error.
+     *
+     * @throws IncompatibleDeploymentException if another instance has recorded an incompatible one in the meantime
+     */
+    public synchronized void record() {
+        if (!needsRecording) {
+            return;
+        }
+        try {
+            deploymentTopic.createIfMissing();
+            Comparison comparison = compatibleComparison();
+            if (comparison.hasChanges()) {
+                deploymentTopic.write(comparison.before(), comparison.after());
+            }
+        } catch (InvalidConfigurationException | PolicyViolationException denied) {
+            // Applications whose topics are created by hand must run without this one.
+            LOG.warn(
+                    "cannot record the deployment of application {}, so incompatible changes of its stores may go unnoticed. Create topic {}"
+                            + " with 1 partition and cleanup.policy=compact, and allow READ and WRITE on it: {}",
+                    applicationId,
+                    deploymentTopic.name(),
+                    denied.getMessage());
+        }
+        needsRecording = false;
+    }
+
+    private Comparison compatibleComparison() {
+        Comparison comparison = compare();
+        if (!comparison.report().isCompatible()) {
+            // Another instance may have created its topics and committed between the lookups; by now all of that is
+            // visible.
+            comparison = compare();
+        }
+        comparison.report().requireCompatible();
+        return comparison;
+    }
+
+    private Comparison compare() {
+        Map<String, StoreRecord> before = deploymentTopic.read();
+        Set<String> existing = topics.names();
+        Map<String, StoreRecord> after = describeStores(existing);
+        var report = new DeploymentReport(applicationId);
+        var compatibility = new StoreCompatibility(topics, applicationId, existing, plan);
+        stores.forEach((name, store) -> {
+            StoreRecord old = before.get(name);
+            StoreRecord now = Objects.requireNonNull(after.get(name));
+            Optional<String> conflict = compatibility.conflict(store, old, now);
+            if (conflict.isPresent() && !acceptedChanges.contains(name)) {
+                report.incompatible(name, conflict.get());
+                return;
+            }
+            report.used("store " + name, now.hasOwnChangelog() ? existing.contains(now.topic()) : old != null);
+            if (acceptedChanges.contains(name)) {
+                report.warning("store " + name + " is listed in " + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG
+                        + conflict.map(reason -> " and starts although " + reason)
+                                .orElse(" but is compatible; remove it from the list"));
+            }
+            if (old != null && old.isOrphaned()) {
+                report.warning(
+                        "store " + name + " is used again, and lacks the records that were processed without it");
+            }
+        });
+        Maps.filterKeys(before, name -> !stores.containsKey(name)).forEach((name, old) -> {
+            report.orphaned("store " + name);
+            // While its changelog exists, a later store of this name would restore from it.
+            if (old.hasOwnChangelog() && existing.contains(old.topic())) {
+                after.put(name, old.orphaned());
+            }
+        });
+        reportTopics(existing, report);
+        return new Comparison(before, after, report);
+    }
+
+    private Map<String, StoreRecord> describeStores(Set<String> existing) {
+        List<String> wanted = Stream.concat(
+                        Stream.of(deploymentTopic.name()),
+                        stores.values().stream().map(PlannedStore::topic))
+                .filter(existing::contains)
+                .distinct()
+                .toList();
+        Map<String, String> ids =
+                wanted.isEmpty() ? Map.of() : Maps.transformValues(topics.topicIds(wanted), Uuid::toString);
+        return new TreeMap<>(Maps.transformValues(
+                stores,
+                store -> store.toRecord(
+                        ids.getOrDefault(store.topic(), ""), ids.getOrDefault(deploymentTopic.name(), ""))));
+    }
+
+    private void reportTopics(Set<String> existing, DeploymentReport report) {
+        Set<String> unused = new TreeSet<>(Sets.filter(
+                existing,
+                name -> name.startsWith(applicationId + "-")
+                        && INTERNAL_TOPIC.matcher(name).matches()));
+        unused.remove(deploymentTopic.name());
+        for (String name : List.copyOf(unused)) {
+            if (name.endsWith(Subscription.DEPLOYMENT_TOPIC_SUFFIX)) {
+                String otherApplication =
+                        name.substring(0, name.length() - Subscription.DEPLOYMENT_TOPIC_SUFFIX.length());
+                unused.removeIf(topic -> topic.startsWith(otherApplication + "-"));
+            }
+        }
+        unused.removeAll(plan.inputPartitions(any -> true).keySet());
+        plan.globalInputs().keySet().forEach(input -> unused.remove(input.topic()));
+        for (TopicSpec topic : plan.internalTopics()) {
+            unused.remove(topic.name());
+            report.used("topic " + topic.name(), existing.contains(topic.name()));
+        }
+        unused.forEach(name -> report.orphaned("topic " + name));
+    }
+
+    /** An existing changelog keeps its settings when the retention of its store grows. */
+    private void checkRetention(PlannedStore store, DeploymentReport report) {
+        OptionalLong neededMs = store.spec().retentionMs();
+        if (neededMs.isEmpty() || store.topic().isEmpty()) {
+            return;
+        }
+        topics.describe(store.topic())
+                .map(topic -> topic.config().get(TopicConfig.RETENTION_MS_CONFIG))
+                .map(Long::valueOf)
+                .filter(keptMs -> keptMs >= 0 && keptMs < neededMs.getAsLong())
+                .ifPresent(keptMs -> report.warning("topic " + store.topic() + " has retention.ms=" + keptMs
+                        + ", but store " + store.spec().name() + " keeps windows for " + neededMs.getAsLong()
+                        + " ms, so a restore would lose some. Raise it with kafka-configs.sh"));
+    }
+
+    private record Comparison(
+            Map<String, StoreRecord> before, Map<String, StoreRecord> after, DeploymentReport report) {
+        boolean hasChanges() {
+            return !before.equals(after);
+        }
+    }
+}

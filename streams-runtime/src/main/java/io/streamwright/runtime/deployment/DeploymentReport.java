@@ -1,0 +1,81 @@
+package io.streamwright.runtime.deployment;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.errors.IncompatibleDeploymentException;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The findings of a deployment check. Each names a store or an internal topic.
+ *
+ * <p>Owner: the checking thread.
+ */
+public final class DeploymentReport {
+    private static final Logger LOG = LoggerFactory.getLogger(DeploymentReport.class);
+
+    private final String applicationId;
+    private final List<String> kept = new ArrayList<>();
+    private final List<String> added = new ArrayList<>();
+    private final List<String> orphaned = new ArrayList<>();
+    private final List<String> incompatible = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    DeploymentReport(String applicationId) {
+        this.applicationId = applicationId;
+    }
+
+    void used(String resource, boolean exists) {
+        (exists ? kept : added).add(resource);
+    }
+
+    void orphaned(String resource) {
+        orphaned.add(resource);
+    }
+
+    void incompatible(String store, String reason) {
+        incompatible.add("store " + store + ": " + reason + ".");
+    }
+
+    void warning(String text) {
+        warnings.add(text);
+    }
+
+    boolean isCompatible() {
+        return incompatible.isEmpty();
+    }
+
+    void requireCompatible() {
+        if (!isCompatible()) {
+            throw new IncompatibleDeploymentException(
+                    "application " + applicationId + " cannot continue from its existing state:\n  "
+                            + String.join("\n  ", incompatible)
+                            + "\nDeleting local state does not help. To rebuild all state, reset the application with its input topics, or use a new"
+                            + " application.id. To continue although results may be wrong, list the stores in "
+                            + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + ". Other findings: " + summary());
+        }
+    }
+
+    public void log() {
+        LOG.info("deployment of application {}: {}", applicationId, summary());
+        warnings().forEach(warning -> LOG.warn("application {}: {}", applicationId, warning));
+    }
+
+    /** Returns the findings that need attention but do not prevent the start. */
+    public List<String> warnings() {
+        List<String> all = new ArrayList<>(warnings);
+        if (!orphaned.isEmpty()) {
+            all.add("orphaned=" + orphaned + " new=" + added
+                    + ". Orphaned state and unread repartition records are not used."
+                    + " Generated names change when an operator is added or removed: to keep the state, set the old names with"
+                    + " Materialized.as, Grouped.as, Repartitioned.as or StreamJoined.as. Otherwise the topics can be deleted,"
+                    + " unless they belong to an application whose id begins with this one's");
+        }
+        return all;
+    }
+
+    public String summary() {
+        return "kept=" + kept + " new=" + added + " orphaned=" + orphaned;
+    }
+}

@@ -1,0 +1,163 @@
+package io.streamwright.runtime.deployment;
+
+import com.google.common.collect.Sets;
+import io.streamwright.StreamsConfig;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.Subscription;
+import io.streamwright.errors.ErrorCategory;
+import io.streamwright.errors.ErrorClassifier;
+import io.streamwright.errors.TransactionApi;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.Clock;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The compacted topic that holds an application's {@link StoreRecord}s, keyed by store name. Thread-safe. */
+public final class DeploymentTopic {
+    private static final Logger LOG = LoggerFactory.getLogger(DeploymentTopic.class);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private final LogClient log;
+    private final StreamsConfig config;
+    private final Clock clock;
+    private final TopicPartition partition;
+
+    DeploymentTopic(LogClient log, StreamsConfig config, Clock clock) {
+        this.log = log;
+        this.config = config;
+        this.clock = clock;
+        this.partition = new TopicPartition(nameFor(config.getString(StreamsConfig.APPLICATION_ID_CONFIG)), 0);
+    }
+
+    public static String nameFor(String applicationId) {
+        return applicationId + Subscription.DEPLOYMENT_TOPIC_SUFFIX;
+    }
+
+    String name() {
+        return partition.topic();
+    }
+
+    /** Returns the committed records; none if the topic does not exist. */
+    Map<String, StoreRecord> read() {
+        Map<String, StoreRecord> stores = new TreeMap<>();
+        if (!exists()) {
+            return stores;
+        }
+        Set<TopicPartition> partitions = Set.of(partition);
+        long start =
+                Objects.requireNonNull(log.topics().startOffsets(partitions).get(partition));
+        long end = Objects.requireNonNull(log.topics().stableOffsets(partitions).get(partition));
+        if (start >= end) {
+            return stores;
+        }
+        try (LogReader reader = log.openReader(ReaderOptions.DEFAULT.with(ReaderOptions.Purpose.RESTORE))) {
+            reader.assign(partitions);
+            reader.seek(partition, start);
+            long startNanos = clock.nanoTime();
+            while (reader.position(partition) < end) {
+                if (clock.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                    throw new TimeoutException(
+                            "topic " + name() + " was not read to offset " + end + " within " + TIMEOUT);
+                }
+                reader.poll(POLL).forEach(fetched -> fetched.records().forEach(record -> apply(record, stores)));
+            }
+        }
+        return stores;
+    }
+
+    /** Listing topics needs no ACL, whereas describing one does. */
+    private boolean exists() {
+        return log.topics().names().contains(name());
+    }
+
+    private void apply(LogRecord record, Map<String, StoreRecord> stores) {
+        byte[] key = record.key();
+        byte[] value = record.value();
+        try {
+            if (key == null) {
+                throw new IllegalArgumentException("it has no key");
+            }
+            String store = new String(key, StandardCharsets.UTF_8);
+            if (value == null) {
+                stores.remove(store);
+            } else {
+                stores.put(store, StoreRecord.fromBytes(value));
+            }
+        } catch (IllegalArgumentException malformed) {
+            LOG.warn(
+                    "offset {} of topic {} is not a deployment record and is ignored: {}",
+                    record.offset(),
+                    name(),
+                    malformed.getMessage());
+        }
+    }
+
+    void createIfMissing() {
+        if (!exists()) {
+            Map<String, String> settings =
+                    new HashMap<>(InternalTopicSettings.of(config).compacted());
+            settings.remove(TopicConfig.MAX_MESSAGE_BYTES_CONFIG); // chosen for the application's own records
+            try {
+                log.topics().create(new TopicSpec(name(), 1, settings));
+            } catch (TopicExistsException raced) {
+                LOG.debug("another instance created topic {}", name(), raced);
+            }
+        }
+    }
+
+    /**
+     * Writes the differences in one transaction. All instances share its id, so a writer aborts what a crashed one left open.
+     *
+     * @throws TimeoutException if the write may succeed when repeated, for example after another instance fenced it
+     */
+    void write(Map<String, StoreRecord> before, Map<String, StoreRecord> after) {
+        try (TransactionalWriter writer = log.openWriter(new WriterOptions(name(), TIMEOUT, TIMEOUT))) {
+            writer.begin();
+            for (String store : Sets.union(before.keySet(), after.keySet())) {
+                StoreRecord record = after.get(store);
+                if (!Objects.equals(record, before.get(store))) {
+                    writer.append(
+                            partition,
+                            clock.nowMs(),
+                            store.getBytes(StandardCharsets.UTF_8),
+                            record == null ? null : record.toBytes(),
+                            LogRecord.NO_HEADERS);
+                }
+            }
+            writer.commit().join();
+        } catch (CompletionException failure) {
+            throw writeFailure(Objects.requireNonNull(failure.getCause()));
+        } catch (KafkaException failure) {
+            throw writeFailure(failure);
+        }
+    }
+
+    private KafkaException writeFailure(Throwable cause) {
+        ErrorCategory category = ErrorClassifier.standard().classify(cause, TransactionApi.TRANSACTION);
+        return category == ErrorCategory.INVALID_CONFIGURATION
+                ? new InvalidConfigurationException(cause.getMessage(), cause)
+                : new TimeoutException("cannot write topic " + name() + ": " + cause, cause);
+    }
+}

@@ -1,0 +1,135 @@
+package io.streamwright.runtime.deployment;
+
+import com.google.common.collect.Maps;
+import io.streamwright.assign.AppPlan;
+import io.streamwright.assign.PartitionChanges;
+import io.streamwright.log.LogTopics;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a store can continue from the state that exists for its name. Thread-safe. */
+final class StoreCompatibility {
+    private static final Pattern GENERATED_NAME = Pattern.compile("[A-Z]-\\d{10}");
+
+    private final LogTopics topics;
+    private final String applicationId;
+    private final Set<String> existingTopics;
+    private final Map<String, Integer> inputs;
+
+    StoreCompatibility(LogTopics topics, String applicationId, Set<String> existingTopics, AppPlan plan) {
+        this.topics = topics;
+        this.applicationId = applicationId;
+        this.existingTopics = existingTopics;
+        this.inputs = plan.inputPartitions(any -> true);
+    }
+
+    /**
+     * Returns why the store would give wrong results, with a remedy; empty if it is compatible.
+     *
+     * @param before null if the store is new, or was written by a version that kept no record
+     */
+    Optional<String> conflict(PlannedStore store, @Nullable StoreRecord before, StoreRecord now) {
+        if (before == null) {
+            return missingRows(store, now);
+        }
+        if (hasLostChangelog(before, now)) {
+            return !before.isOrphaned() && hasProcessed(now.sources())
+                    ? Optional.of("its changelog " + now.topic()
+                            + " was deleted or recreated, but the input offsets were kept")
+                    : missingRows(store, now);
+        }
+        return changedShape(before, now)
+                .or(() -> changedOwner(store, before, now))
+                .or(() -> changedPartitions(before, now))
+                .or(() -> changedTopic(before, now));
+    }
+
+    private Optional<String> missingRows(PlannedStore store, StoreRecord now) {
+        return store.content()
+                .tableTopic()
+                .filter(source ->
+                        now.hasOwnChangelog() && !existingTopics.contains(now.topic()) && hasProcessed(Set.of(source)))
+                .map(source -> "its changelog does not exist, so the table would lack the rows of topic " + source
+                        + " that were already consumed. If it was renamed, give it its old name; or restore it from that topic with"
+                        + " topology.optimization=reuse.ktable.source.topics");
+    }
+
+    private boolean hasLostChangelog(StoreRecord before, StoreRecord now) {
+        boolean isRecreated = !before.topicId().isEmpty()
+                && before.writtenTo().equals(now.writtenTo())
+                && !before.topicId().equals(now.topicId());
+        return now.hasOwnChangelog()
+                && now.topic().equals(before.topic())
+                && (isRecreated || !existingTopics.contains(now.topic()));
+    }
+
+    private static Optional<String> changedShape(StoreRecord before, StoreRecord now) {
+        return before.shape().equals(now.shape())
+                ? Optional.empty()
+                : Optional.of("it was a " + before.shape() + " and is now a " + now.shape()
+                        + ". Revert that, or rename the store to start it empty");
+    }
+
+    private Optional<String> changedOwner(PlannedStore store, StoreRecord before, StoreRecord now) {
+        // If the old sources are no longer read, the input topic was replaced on purpose.
+        boolean hasMoved = Collections.disjoint(before.sources(), now.sources())
+                && !Collections.disjoint(before.sources(), inputs.keySet());
+        return hasMoved && GENERATED_NAME.matcher(store.spec().name()).find()
+                ? Optional.of("its generated name belonged to an operator on " + before.sources()
+                        + " and now belongs to one on " + now.sources()
+                        + ". Give each store its old name with Materialized.as")
+                : Optional.empty();
+    }
+
+    private static Optional<String> changedPartitions(StoreRecord before, StoreRecord now) {
+        return Maps.difference(before.inputs(), now.inputs()).entriesDiffering().entrySet().stream()
+                .findFirst()
+                .map(input -> "topic " + input.getKey() + " went from "
+                        + input.getValue().leftValue() + " to "
+                        + input.getValue().rightValue()
+                        + " partitions, so its keys no longer reach the tasks that hold their state. "
+                        + PartitionChanges.REMEDY);
+    }
+
+    private Optional<String> changedTopic(StoreRecord before, StoreRecord now) {
+        if (now.topic().isEmpty()
+                || now.topic().equals(before.topic())
+                || (!now.hasOwnChangelog() && isComplete(now.topic(), before))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                before.topic().isEmpty()
+                        ? "it had no changelog, so topic " + now.topic() + " lacks its rows. Disable logging again"
+                        : "it was restored from topic " + before.topic() + " and would now be restored from "
+                                + now.topic()
+                                + ", which lacks its rows. Revert the change of topology.optimization or of the table's definition");
+    }
+
+    /** Returns whether a source topic still has all records from which the store was built. */
+    private boolean isComplete(String source, StoreRecord before) {
+        return before.inputs().containsKey(source)
+                && topics.startOffsets(partitionsOf(Set.of(source))).values().stream()
+                        .allMatch(offset -> offset == 0);
+    }
+
+    /** Tasks commit their stream time as offset metadata, here and in Kafka Streams. Tools that reset offsets commit none. */
+    private boolean hasProcessed(Set<String> sources) {
+        return topics.committedOffsets(applicationId, partitionsOf(sources)).values().stream()
+                .anyMatch(committed ->
+                        committed.offset() > 0 && !committed.metadata().isEmpty());
+    }
+
+    private List<TopicPartition> partitionsOf(Set<String> sources) {
+        return sources.stream()
+                .flatMap(topic -> IntStream.range(0, inputs.getOrDefault(topic, 0))
+                        .mapToObj(partition -> new TopicPartition(topic, partition)))
+                .toList();
+    }
+}

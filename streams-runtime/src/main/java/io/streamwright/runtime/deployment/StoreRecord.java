@@ -1,0 +1,88 @@
+package io.streamwright.runtime.deployment;
+
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The deployment record of one store.
+ *
+ * <p>Stored as UTF-8 lines of {@code name=value}. Unknown names are ignored, so later versions can add some.
+ *
+ * @param shape the kind of store, with its window definition
+ * @param topic the changelog or source topic from which it is restored; empty if logging is disabled
+ * @param topicId the id of that topic; empty if it does not exist
+ * @param writtenTo the id of the deployment topic; it differs in a copy on another cluster, where {@code topicId} means nothing
+ * @param inputs the partition count of each topic that the store's tasks read
+ * @param sources the source topics whose records reach the store's tasks, directly or through repartition topics
+ * @param isOrphaned whether the application has since run without the store
+ */
+record StoreRecord(
+        String shape,
+        String topic,
+        String topicId,
+        String writtenTo,
+        Map<String, Integer> inputs,
+        Set<String> sources,
+        boolean isOrphaned) {
+    private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
+
+    StoreRecord {
+        inputs = ImmutableSortedMap.copyOf(inputs);
+        sources = ImmutableSortedSet.copyOf(sources);
+    }
+
+    /**
+     * Parses a stored record.
+     *
+     * @throws IllegalArgumentException if it is malformed
+     */
+    static StoreRecord fromBytes(byte[] bytes) {
+        Map<String, String> fields = Splitter.on('\n')
+                .withKeyValueSeparator(Splitter.on('=').limit(2))
+                .split(new String(bytes, StandardCharsets.UTF_8));
+        return new StoreRecord(
+                required(fields, "shape"),
+                required(fields, "topic"),
+                required(fields, "topic.id"),
+                required(fields, "written.to"),
+                Maps.transformValues(
+                        LIST.withKeyValueSeparator(':').split(required(fields, "inputs")), Integer::valueOf),
+                Set.copyOf(LIST.splitToList(required(fields, "sources"))),
+                Boolean.parseBoolean(required(fields, "orphaned")));
+    }
+
+    private static String required(Map<String, String> fields, String name) {
+        String value = fields.get(name);
+        if (value == null) {
+            throw new IllegalArgumentException("field " + name + " is missing");
+        }
+        return value;
+    }
+
+    byte[] toBytes() {
+        return String.join(
+                        "\n",
+                        "shape=" + shape,
+                        "topic=" + topic,
+                        "topic.id=" + topicId,
+                        "written.to=" + writtenTo,
+                        "inputs=" + Joiner.on(',').withKeyValueSeparator(':').join(inputs),
+                        "sources=" + String.join(",", sources),
+                        "orphaned=" + isOrphaned)
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    boolean hasOwnChangelog() {
+        return !topic.isEmpty() && !inputs.containsKey(topic);
+    }
+
+    StoreRecord orphaned() {
+        return new StoreRecord(shape, topic, topicId, writtenTo, inputs, sources, true);
+    }
+}

@@ -1,0 +1,434 @@
+package io.streamwright.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.Maps;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
+import io.streamwright.assign.AppPlan;
+import io.streamwright.assign.AppPlanner;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.kstream.KGroupedStream;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.SessionWindows;
+import io.streamwright.kstream.SlidingWindows;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.loop.Clock;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.StartingPoint;
+import io.streamwright.runtime.deployment.DeploymentCheck;
+import io.streamwright.runtime.deployment.DeploymentReport;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.topics.TopicSetup;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.Stores;
+import io.streamwright.testing.FaultyLog;
+import io.streamwright.testing.LogCall;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** An application is deployed again after its topology or its topics have changed. */
+final class DeploymentCheckTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final TimeWindows MINUTES = TimeWindows.ofSizeWithNoGrace(MINUTE);
+    private static final AtomicInteger NUMBER = new AtomicInteger();
+
+    private final String id = "deployed" + NUMBER.incrementAndGet();
+    private final String in = id + "-in";
+    private final String other = id + "-other";
+    private final String out = id + "-out";
+
+    @TempDir(factory = InMemoryTempDir.class)
+    Path directory;
+
+    private AppHarness harness;
+    private int disks;
+
+    @BeforeEach
+    void openLog() {
+        use(new AppHarness(directory));
+    }
+
+    @AfterEach
+    void closeLog() {
+        harness.close();
+    }
+
+    static Stream<Arguments> incompatibleChanges() {
+        return Stream.of(
+                Arguments.of("was a key-value store and is now a window store", plain(), windowed(MINUTES)),
+                Arguments.of(
+                        "size 120000 ms",
+                        windowed(MINUTES),
+                        windowed(TimeWindows.ofSizeWithNoGrace(Duration.ofMinutes(2)))),
+                Arguments.of("advance 1000 ms", windowed(MINUTES), windowed(MINUTES.advanceBy(Duration.ofSeconds(1)))),
+                Arguments.of("sliding", windowed(MINUTES), (Aggregation)
+                        grouped -> grouped.windowedBy(SlidingWindows.ofTimeDifferenceWithNoGrace(MINUTE))
+                                .count(Materialized.as("store"))),
+                Arguments.of("gap 1000 ms", sessions(MINUTE), sessions(Duration.ofSeconds(1))),
+                Arguments.of("versioned store", plain(), (Aggregation) grouped ->
+                        grouped.count(Materialized.as(Stores.persistentVersionedKeyValueStore("store", MINUTE)))),
+                Arguments.of(
+                        "had no changelog",
+                        (Aggregation) grouped ->
+                                grouped.count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("store")
+                                        .withLoggingDisabled()),
+                        plain()));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("incompatibleChanges")
+    void incompatibleStore_isRefusedOnAnEmptyDiskAndNothingChanges(String reason, Aggregation before, Aggregation after)
+            throws InterruptedException {
+        run(topology(before));
+        Set<String> topics = harness.log().topics().names();
+
+        assertRefused(topology(after), "store store: ", reason, "reset the application");
+
+        assertThat(harness.log().topics().names()).isEqualTo(topics);
+        assertThat(report(topology(before)).summary()).contains("kept=[store store", "new=[] orphaned=[]");
+    }
+
+    @Test
+    void longerGracePeriod_isAcceptedWithoutAnotherRecord() throws InterruptedException {
+        run(topology(windowed(MINUTES)));
+        run(topology(windowed(TimeWindows.ofSizeAndGrace(MINUTE, MINUTE))));
+
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(1);
+    }
+
+    @Test
+    void sourceTableLosesItsOptimization_isRefusedUntilThatIsReverted() throws InterruptedException {
+        run(lookup("all"));
+        harness.write(other, "u", "order");
+
+        assertRefused(lookup("none"), "store tiers", "restored from topic " + in, "topology.optimization");
+
+        run(lookup("all"));
+        assertThat(harness.read(out)).containsExactly("u=gold@0");
+    }
+
+    @Test
+    void unrecordedSourceTableLosesItsOptimization_isRefused() throws InterruptedException {
+        run(lookup("all"));
+        truncate(DeploymentTopic.nameFor(id));
+
+        assertRefused(lookup("none"), "store tiers", "would lack the rows of topic " + in);
+    }
+
+    @Test
+    void sourceTableGainsTheOptimization_keepsItsRowsButCannotReturnToItsStaleChangelog() throws InterruptedException {
+        run(lookup("none"));
+        harness.write(other, "u", "order");
+
+        run(lookup("all"));
+
+        assertThat(harness.read(out)).containsExactly("u=gold@0");
+        assertRefused(lookup("none"), "lacks its rows");
+    }
+
+    @Test
+    void sourceTableGainsTheOptimizationAfterItsTopicWasTruncated_isRefused() throws InterruptedException {
+        run(lookup("none"));
+        truncate(in);
+
+        assertRefused(lookup("all"), "restored from " + in + ", which lacks its rows");
+    }
+
+    @Test
+    void operatorInsertedBeforeAnUnnamedStore_reportsTheOrphansAndHowToKeepThem() throws InterruptedException {
+        String old = "KSTREAM-REDUCE-STATE-STORE-0000000002";
+        run(concatenation(stream -> stream, Materialized.with(null, null)));
+
+        assertThat(report(concatenation(stream -> stream.filter((key, value) -> true), Materialized.with(null, null)))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains(
+                        "orphaned=[store " + old + ", topic " + id + "-" + old + "-changelog, topic " + id + "-" + old
+                                + "-repartition]",
+                        "new=[store KSTREAM-REDUCE-STATE-STORE-0000000003",
+                        "Materialized.as");
+
+        Topology named = concatenation(stream -> stream.filter((key, value) -> true), Materialized.as(old));
+        assertThat(report(named).warnings()).isEmpty();
+        harness.write(in, "u", "en");
+        run(named);
+        assertThat(harness.read(out)).endsWith("u=golden@0");
+    }
+
+    @Test
+    void unnamedStoresSwapTheirNames_areRefused() throws InterruptedException {
+        run(counts(in, other));
+
+        assertRefused(counts(other, in), "belonged to an operator on [" + in + "]");
+    }
+
+    @Test
+    void nameOfAnOrphanIsUsedAgain_isComparedWithTheOrphan() throws InterruptedException {
+        run(topology(plain()));
+        run(topology(grouped -> {}));
+
+        assertRefused(topology(windowed(MINUTES)), "was a key-value store");
+        assertThat(report(topology(plain())).warnings())
+                .singleElement()
+                .asString()
+                .contains("processed without it");
+    }
+
+    @Test
+    void topicsOfAnApplicationWithALongerId_areNotOrphans() throws InterruptedException {
+        run(topology(plain()), "application.id", id + "-archive");
+
+        assertThat(report(topology(plain())).warnings()).isEmpty();
+    }
+
+    @Test
+    void stateWithoutARecord_isKeptAndRecorded() throws InterruptedException {
+        run(topology(plain()));
+        truncate(DeploymentTopic.nameFor(id));
+
+        assertThat(report(topology(plain())).summary()).contains("kept=[store store");
+        run(topology(plain()));
+        assertRefused(topology(windowed(MINUTES)), "was a key-value store");
+    }
+
+    @Test
+    void storedRecordWithUnknownFieldsAndForeignTopicIds_isUnderstood() throws InterruptedException {
+        run(topology(sessions(MINUTE)));
+        harness.write(DeploymentTopic.nameFor(id), "junk", "junk", "store", """
+                shape=window store (size 60000 ms, advance 60000 ms)
+                topic=%1$s-store-changelog
+                topic.id=on-another-cluster
+                written.to=on-another-cluster
+                inputs=%1$s-in:1
+                sources=%1$s-in
+                orphaned=false
+                later=field""".formatted(id));
+
+        assertThat(report(topology(windowed(MINUTES))).summary()).contains("kept=[store store", "orphaned=[]");
+    }
+
+    @Test
+    void acceptedChange_startsAndIsRecorded() throws InterruptedException {
+        run(topology(sessions(MINUTE)));
+
+        run(topology(sessions(Duration.ofHours(1))), StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "store");
+
+        assertRefused(topology(sessions(MINUTE)), "was a session store (gap 3600000 ms)");
+    }
+
+    @Test
+    void reset_clearsTheRecord() throws InterruptedException {
+        run(lookup("all"));
+
+        ApplicationReset.of(harness.settings("application.id", id))
+                .reading(Set.of(in), StartingPoint.earliest())
+                .run();
+
+        run(lookup("none"));
+        harness.write(other, "u", "order");
+        run(lookup("none"));
+        assertThat(harness.read(out)).containsExactly("u=gold@0");
+    }
+
+    @Test
+    void fencedWrite_isRetriable() {
+        FaultyLog faults = new FaultyLog();
+        faults.at(LogCall.COMMIT).fail(() -> new ProducerFencedException("another instance"));
+        try (LogClient log = faults.open(harness.address(), Map.of())) {
+            DeploymentCheck check = check(topology(plain()), log);
+            check.verify();
+
+            assertThatThrownBy(check::record).isInstanceOf(RetriableException.class);
+            check.record();
+        }
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(1);
+    }
+
+    @Test
+    void changelogDeletedOrRecreatedOnKafka_isRefused() throws InterruptedException {
+        useKafka();
+        run(topology(plain()));
+
+        harness.log().topics().delete(id + "-store-changelog");
+        assertRefused(topology(plain()), "deleted or recreated");
+        harness.createTopic(id + "-store-changelog", 1);
+        assertRefused(topology(plain()), "deleted or recreated");
+    }
+
+    @Test
+    void inputAndChangelogBothGrownOnKafka_isRefused() throws Exception {
+        useKafka();
+        run(topology(plain()));
+
+        Map<String, Integer> grown = Map.of(in, 2, id + "-store-changelog", 2);
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", harness.address()))) {
+            admin.createPartitions(Maps.transformValues(grown, NewPartitions::increaseTo))
+                    .all()
+                    .get();
+        }
+        await().atMost(AppHarness.LONG)
+                .until(() -> harness.log().topics().partitionCounts(grown.keySet()), grown::equals);
+
+        assertRefused(topology(plain()), in + " went from 1 to 2 partitions");
+    }
+
+    @Test
+    void changelogOnKafkaExpiresBeforeItsWindows_isReported() {
+        useKafka();
+        harness.log().topics().create(new TopicSpec(id + "-store-changelog", 1, Map.of("retention.ms", "1000")));
+
+        assertThat(report(topology(windowed(MINUTES))).warnings())
+                .singleElement()
+                .asString()
+                .contains("retention.ms=1000", "Raise it");
+    }
+
+    @Test
+    void instanceThatTheGroupRefuses_leavesTheRecordAlone() throws InterruptedException {
+        useKafka();
+        try (StreamsApp running = harness.app(
+                        topology(plain()),
+                        harness.settings("application.id", id, "consumer.heartbeat.interval.ms", "200"));
+                StreamsApp refused =
+                        harness.app(counts(other), harness.settings(onEmptyDisk("client.id", "refused")))) {
+            running.start();
+            assertThat(running.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            refused.start();
+
+            assertThat(AppHarness.awaitFailure(refused)).hasMessageContaining("cannot join");
+        }
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(1);
+    }
+
+    private void useKafka() {
+        harness.close();
+        use(new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address()));
+    }
+
+    private void use(AppHarness opened) {
+        harness = opened;
+        List.of(in, other, out).forEach(topic -> harness.createTopic(topic, 1));
+        harness.write(in, "u", "gold");
+    }
+
+    private void run(Topology topology, String... settings) throws InterruptedException {
+        harness.runToEnd(topology, onEmptyDisk(settings));
+    }
+
+    private String[] onEmptyDisk(String... settings) {
+        return Stream.concat(
+                        Stream.of(
+                                "application.id",
+                                id,
+                                "state.dir",
+                                directory.resolve("disk" + disks++).toString()),
+                        Stream.of(settings))
+                .toArray(String[]::new);
+    }
+
+    private void assertRefused(Topology topology, String... reasons) {
+        assertThatThrownBy(() -> run(topology))
+                .isInstanceOf(IncompatibleDeploymentException.class)
+                .hasMessageContainingAll(reasons);
+    }
+
+    private DeploymentReport report(Topology topology) {
+        return check(topology, harness.log()).verify();
+    }
+
+    private DeploymentCheck check(Topology topology, LogClient log) {
+        var config = new StreamsConfig(harness.settings("application.id", id));
+        AppPlan plan = AppPlanner.plan(
+                topology.blueprint(), id, new TopicSetup(log.topics(), false, 1), InternalTopicSettings.of(config));
+        return new DeploymentCheck(topology.blueprint(), plan, config, log, Clock.system());
+    }
+
+    private void truncate(String topic) {
+        LogTopics topics = harness.log().topics();
+        topics.deleteRecordsBefore(topics.stableOffsets(Set.of(new TopicPartition(topic, 0))));
+    }
+
+    private Topology lookup(String optimization) {
+        StreamsBuilder builder = new StreamsBuilder();
+        KTable<String, String> tiers = builder.table(in, Materialized.as("tiers"));
+        builder.<String, String>stream(other)
+                .leftJoin(tiers, (order, tier) -> tier)
+                .to(out);
+        return builder.build(harness.settings(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, optimization));
+    }
+
+    private Topology concatenation(
+            UnaryOperator<KStream<String, String>> steps,
+            Materialized<String, String, KeyValueStore<Bytes, byte[]>> store) {
+        StreamsBuilder builder = new StreamsBuilder();
+        steps.apply(builder.stream(in))
+                .groupBy((key, value) -> key)
+                .reduce(String::concat, store)
+                .toStream()
+                .to(out);
+        return builder.build();
+    }
+
+    private static Topology counts(String... topics) {
+        StreamsBuilder builder = new StreamsBuilder();
+        for (String topic : topics) {
+            builder.stream(topic).groupBy((key, value) -> value).count();
+        }
+        return builder.build();
+    }
+
+    private Topology topology(Aggregation aggregation) {
+        StreamsBuilder builder = new StreamsBuilder();
+        aggregation.addTo(builder.<String, String>stream(in).groupByKey());
+        return builder.build();
+    }
+
+    private static Aggregation plain() {
+        return grouped -> grouped.count(Materialized.as("store"));
+    }
+
+    private static Aggregation windowed(TimeWindows windows) {
+        return grouped -> grouped.windowedBy(windows).count(Materialized.as("store"));
+    }
+
+    private static Aggregation sessions(Duration gap) {
+        return grouped -> grouped.windowedBy(SessionWindows.ofInactivityGapWithNoGrace(gap))
+                .count(Materialized.as("store"));
+    }
+
+    interface Aggregation {
+        void addTo(KGroupedStream<String, String> grouped);
+    }
+}
