@@ -115,10 +115,15 @@ public final class AssignorPlacement implements TaskPlacement {
                 assignments.put(member, new Assignment(List.copyOf(inputs(runs))));
             });
         }
-        assignor.onAssignmentComputed(
-                new GroupAssignment(assignments),
-                new GroupSubscription(subscriptions(members.keySet())),
-                answer.error());
+        try {
+            assignor.onAssignmentComputed(
+                    new GroupAssignment(assignments),
+                    new GroupSubscription(subscriptions(members.keySet())),
+                    answer.error());
+        } catch (Throwable e) {
+            throw new TaskAssignmentException(
+                    TaskDistribution.nameOf(assignor) + " failed in onAssignmentComputed: " + e, e);
+        }
         answer.requireWhole();
         return new Placement(active, standby, answer.followUp());
     }

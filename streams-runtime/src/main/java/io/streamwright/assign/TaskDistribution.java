@@ -90,7 +90,7 @@ public final class TaskDistribution {
         @Nullable TaskAssignment answer;
         try {
             answer = assignor.assign(application);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) { // including checked exceptions, which other JVM languages do not declare
             throw new TaskAssignmentException(nameOf(assignor) + " failed: " + e, e);
         }
         if (answer == null) {
@@ -99,7 +99,7 @@ public final class TaskDistribution {
         return answer;
     }
 
-    private static String nameOf(TaskAssignor assignor) {
+    static String nameOf(TaskAssignor assignor) {
         return "task assignor " + assignor.getClass().getName();
     }
 

@@ -1,8 +1,5 @@
 package io.streamwright.runtime;
 
-import io.streamwright.runtime.deployment.DeploymentCheck;
-import io.streamwright.runtime.topics.TopicWatcher;
-import io.streamwright.assign.InternalTopicSettings;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.AppPlan;
@@ -10,6 +7,7 @@ import io.streamwright.assign.AppPlanner;
 import io.streamwright.assign.AssignorPlacement;
 import io.streamwright.assign.GroupLeader;
 import io.streamwright.assign.Instance;
+import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.MemberState;
 import io.streamwright.assign.SharedProgram;
 import io.streamwright.assign.Subscription;
@@ -23,6 +21,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.processor.assignment.AssignmentConfigs;
 import io.streamwright.processor.assignment.TaskInfo;
 import io.streamwright.processor.assignment.TaskTopicPartition;
+import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.disk.AbandonedState;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.GroupSeat;
@@ -32,6 +31,7 @@ import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
 import io.streamwright.runtime.topics.ReplicaRacks;
 import io.streamwright.runtime.topics.TopicSetup;
+import io.streamwright.runtime.topics.TopicWatcher;
 import io.streamwright.store.changelog.ChangelogEnds;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.topology.Blueprint;
@@ -81,7 +81,7 @@ final class AppLauncher {
     /** Fills an application and starts its workers. If it throws, none was started. */
     void launch(RunningApp app) {
         LogClient log = app.log();
-Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
+        Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
         TopicSetup topics = new TopicSetup(
                 log.topics(),
                 config.getBoolean(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG)
@@ -109,10 +109,12 @@ Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
                 () -> log.hasSharedGroups() ? logged(infos(plan)) : Set.of(),
                 task -> positionsOnDisk(task, opener));
         AbandonedState abandoned = abandoned(localState);
-        GroupSeat seat = seat(app, plan, localState, abandoned, () -> calls.run("record the deployment", deployment::record));
+        GroupSeat seat =
+                seat(app, plan, localState, abandoned, () -> calls.run("record the deployment", deployment::record));
         app.seat(seat);
         // Before the group is joined: topics that come up later would begin another generation of it.
-        calls.run("create the internal topics",
+        calls.run(
+                "create the internal topics",
                 () -> topics.createMissing(plan.current().internalTopics()));
         app.stopOnRelease(abandoned::close);
         app.joined(calls.make("join the group", () -> log.join(member(plan), seat)));
@@ -137,8 +139,8 @@ Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
                 config.bootstrapServers(),
                 settings.stateDirectory());
         abandoned.start(settings.workers().namePrefix() + "-cleaner");
-        watchTopics(app, plan, topics, metadataMaxAge);
-app.startLoops();
+        watchTopics(app, seat, plan, topics, metadataMaxAge);
+        app.startLoops();
     }
 
     private SharedPlan plan(LogClient log) {
@@ -149,7 +151,8 @@ app.startLoops();
                 support.localTasks()::planned);
     }
 
-    private void watchTopics(RunningApp app, SharedPlan plan, TopicSetup topics, Duration metadataMaxAge) {
+    private void watchTopics(
+            RunningApp app, GroupSeat seat, SharedPlan plan, TopicSetup topics, Duration metadataMaxAge) {
         boolean isRemote = app.log().topics().areMadeByOthers();
         if (!isRemote && plan.patterns().isEmpty()) {
             return; // a topic of the embedded log keeps its partitions
@@ -163,7 +166,7 @@ app.startLoops();
                     }
                     topics.refreshOutputs();
                 },
-                support.judge()::shutDown);
+                seat::end);
         app.stopOnRelease(watcher::close);
     }
 
@@ -185,8 +188,13 @@ app.startLoops();
                 localState::changed);
     }
 
-    private GroupSeat seat(RunningApp app, SharedPlan plan, LocalState localState, AbandonedState abandoned, Runnable beforeTasksOpen) {
-Uuid drawn = Uuid.randomUuid();
+    private GroupSeat seat(
+            RunningApp app,
+            SharedPlan plan,
+            LocalState localState,
+            AbandonedState abandoned,
+            Runnable beforeTasksOpen) {
+        Uuid drawn = Uuid.randomUuid();
         UUID process = new UUID(drawn.getMostSignificantBits(), drawn.getLeastSignificantBits());
         String host = config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG);
         Instance instance = new Instance(
@@ -207,13 +215,13 @@ Uuid drawn = Uuid.randomUuid();
                 new GroupLeader(placement(plan, app.log()), plan::matched, support.clock(), instance.program()),
                 part -> {
                     if (!plan.follow(part)) {
-return false;
-}
+                        return false;
+                    }
                     beforeTasksOpen.run();
-abandoned.tasksHere(Sets.union(part.active(), part.standby()));
+                    abandoned.tasksHere(Sets.union(part.active(), part.standby()));
                     part.active().forEach(localState::changed);
                     support.localTasks().assigned(part);
-return true;
+                    return true;
                 },
                 refusal -> support.judge().judge(refusal) == StreamThreadExceptionResponse.REPLACE_THREAD,
                 cause -> support.judge().shutDown(cause),

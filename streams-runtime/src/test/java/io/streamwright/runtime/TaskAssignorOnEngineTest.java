@@ -55,6 +55,27 @@ class TaskAssignorOnEngineTest {
         return builder.build();
     }
 
+    /** Fails with an error instead of an exception. */
+    public static final class Broken implements TaskAssignor {
+        @Override
+        public TaskAssignment assign(ApplicationState application) {
+            throw new NoClassDefFoundError("solver");
+        }
+    }
+
+    @Test
+    void assignorThrowsAnError_isNamedAndLeavesTheGroupFree() throws InterruptedException {
+        try (AppHarness harness = new AppHarness(directory)) {
+            harness.createTopic("in", 1);
+
+            assertThatThrownBy(() -> harness.runToEnd(
+                            counting(), StreamsConfig.TASK_ASSIGNOR_CLASS_CONFIG, Broken.class.getName()))
+                    .hasMessageContainingAll(Broken.class.getName(), "solver");
+
+            harness.runToEnd(counting());
+        }
+    }
+
     @Test
     void assignorThatIsSet_isAsked() throws InterruptedException {
         SEEN.clear();

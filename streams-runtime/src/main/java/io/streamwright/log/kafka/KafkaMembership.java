@@ -147,7 +147,7 @@ final class KafkaMembership implements GroupMembership {
                 goesOn = step();
             }
             leaves = !(keepsPlace && rounds.place().groupInstanceId().isPresent());
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             leaves = !(failure instanceof FencedInstanceIdException);
             LOG.error(
                     "membership of group {} has ended, transactions with its offsets are refused from now on",

@@ -32,7 +32,7 @@ public final class GroupSeat implements GroupParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSeat.class);
 
     private static final int NONE = -1;
-private static final Duration METADATA_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration METADATA_BACKOFF = Duration.ofSeconds(1);
 
     private final String applicationId;
     private final Description description;
@@ -63,7 +63,7 @@ private static final Duration METADATA_BACKOFF = Duration.ofSeconds(1);
      * @param leader decides when this instance leads
      * @param onPart prepares for an assignment before the workers get it; returns false to ask for another one, and throws a {@link
      *     StreamsException} to end the application
-     * @param onRefusal asked whether the membership goes on though it lacks a right; ends the application if not
+     * @param onRefusal asks the uncaught exception handler whether to continue; ends the application if not
      * @param onEnd ends the application when all instances are to stop, or the membership has failed
      * @param clock says when a round is due that was decided
      */
@@ -174,9 +174,9 @@ private static final Duration METADATA_BACKOFF = Duration.ofSeconds(1);
             return;
         }
         if (!prepare(part)) {
-return;
-}
-generation = newGeneration;
+            return;
+        }
+        generation = newGeneration;
         LOG.info("application {} is to run tasks={} standbys={}", applicationId, part.active(), part.standby());
         nextRoundNanos = part.nextRound().isZero()
                 ? OptionalLong.empty()
@@ -193,20 +193,34 @@ generation = newGeneration;
             if (onPart.test(part)) {
                 return true;
             }
-            LOG.warn("application {} cannot see all partitions of tasks={} yet, and requests another rebalance", applicationId, part.active());
+            LOG.warn(
+                    "application {} cannot see all partitions of tasks={} yet, and requests another rebalance",
+                    applicationId,
+                    part.active());
             nextRoundNanos = OptionalLong.of(clock.nanoTime() + METADATA_BACKOFF.toNanos());
         } catch (StreamsException failure) {
-            onEnd.accept(failure);
+            end(failure);
         }
         return false;
     }
 
     @Override
     public boolean refused(RuntimeException cause) {
+        return askHandler(new StreamsException(
+                "application " + applicationId + " cannot stay in its group: " + cause.getMessage(), cause));
+    }
+
+    /** Reports a failure that no retry can fix, and ends the application whatever the handler answers. */
+    public void end(RuntimeException failure) {
+        if (askHandler(failure)) {
+            onEnd.accept(failure);
+        }
+    }
+
+    private boolean askHandler(RuntimeException failure) {
         asking = Thread.currentThread();
         try {
-            return onRefusal.test(new StreamsException(
-                    "application " + applicationId + " cannot stay in its group: " + cause.getMessage(), cause));
+            return onRefusal.test(failure);
         } finally {
             asking = null;
         }
@@ -219,7 +233,7 @@ generation = newGeneration;
 
     @Override
     public void failed(RuntimeException cause) {
-        onEnd.accept(new StreamsException(
+        end(new StreamsException(
                 "application " + applicationId + " is no member of its group any more: " + cause.getMessage(), cause));
     }
 

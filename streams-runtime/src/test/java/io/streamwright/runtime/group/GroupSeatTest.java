@@ -103,6 +103,14 @@ final class GroupSeatTest {
     }
 
     @Test
+    void failedMembership_reachesTheHandlerAndEndsWhateverItAnswers() {
+        seat.failed(new IllegalStateException("fenced"));
+
+        assertThat(asked).containsExactly(true);
+        assertThat(ends).singleElement().asString().contains("fenced");
+    }
+
+    @Test
     void partThatIsDecidedHere_isForTheProgramOfItsMember() {
         Map<String, byte[]> parts = seat.lead(Map.of("member", seat.introduce()));
         assertThat(GroupFormat.readPart(parts.get("member"), "mine")).isPresent();
