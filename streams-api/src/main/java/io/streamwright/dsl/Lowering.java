@@ -132,6 +132,7 @@ final class Lowering implements PlanNode.Cases {
         boolean kept = addTable(node, node.operation(), List.of(node.sourceName()));
         if (kept && node.topicIsChangelog()) {
             graph.useSourceAsChangelog(node.store().storeName(), node.topic());
+            graph.restoreThrough(node.store().storeName(), node.name());
         }
     }
 

@@ -5,8 +5,8 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Follows what standby tasks load from changelogs (KIP-988).
  *
- * <p>Called by the loop that loads: return soon, as copies fall behind meanwhile. An exception that it throws is logged, and loading goes
- * on.
+ * <p>Called by the loop that loads: return soon, as copies fall behind meanwhile. An exception that it throws goes to the
+ * uncaught exception handler.
  */
 public interface StandbyUpdateListener {
 

@@ -5,8 +5,8 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Follows the restoring of stores.
  *
- * <p>Called by whichever worker restores: one listener serves all of them, so it must be thread-safe. An exception that it throws
- * ends the worker.
+ * <p>Called by whichever worker restores: one listener serves all of them, so it must be thread-safe. An exception
+ * that it throws goes to the uncaught exception handler.
  */
 public interface StateRestoreListener {
 

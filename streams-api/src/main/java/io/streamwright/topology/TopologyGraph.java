@@ -43,7 +43,7 @@ public final class TopologyGraph {
     /** The processor that keeps each global store, by the store's name. Its source is the processor's only parent. */
     private final Map<String, String> globalKeepers = new LinkedHashMap<>();
 
-    /** The processor that each read-only store is restored through, by the store's name. */
+    /** The processor that each read-only store or optimized source table is restored through, by the store's name. */
     private final Map<String, String> readOnlyKeepers = new LinkedHashMap<>();
 
     private final Map<String, RepartitionTopic> repartitionTopics = new LinkedHashMap<>();
@@ -399,6 +399,14 @@ public final class TopologyGraph {
         if (changelogSources.putIfAbsent(store, topic) != null) {
             throw new TopologyException("store " + store + " is already restored from a source topic");
         }
+    }
+
+    /**
+     * Restores a store through its processor and that processor's source. The raw records of a source topic would
+     * bypass the deserializers, the exception handler and the timestamp extractor.
+     */
+    public void restoreThrough(String store, String processor) {
+        readOnlyKeepers.put(store, processor);
     }
 
     /**

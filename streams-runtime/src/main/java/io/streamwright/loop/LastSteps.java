@@ -34,7 +34,7 @@ public final class LastSteps {
         for (Runnable step : steps) {
             try {
                 step.run();
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 RuntimeException next = e instanceof RuntimeException known
                         ? known
                         : new IllegalStateException("closing failed: " + e, e);

@@ -290,13 +290,7 @@ final class AppLauncher {
                         restoreReports.ofStandbys(),
                         support.localTasks()::opened,
                         seat::standbyCaughtUp,
-                        failure -> support.judge().judge(failure) == StreamThreadExceptionResponse.REPLACE_THREAD,
-                        failure -> {
-                            if (failure != null) {
-                                support.judge().shutDown(failure);
-                            }
-                            support.lifecycle().workerEnded(name, failure);
-                        }),
+                        LoopSupervisor.of(support)),
                 support.lifecycle()::workerJoining);
     }
 

@@ -1,6 +1,5 @@
 package io.streamwright.runtime;
 
-import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.log.LogClient;
 import io.streamwright.runtime.StatusBoard.TaskStatusReport;
 import io.streamwright.runtime.global.GlobalReader;
@@ -47,15 +46,17 @@ final class GlobalFactory {
             return Optional.empty();
         }
         GlobalSupport application = new GlobalSupport(
+                settings.applicationId(),
+                support.clock(),
                 support.settings().errors(),
                 support.settings().pollMs(),
                 progress,
-                failure -> support.judge().judge(failure) == StreamThreadExceptionResponse.REPLACE_THREAD,
+                LoopSupervisor.of(support),
                 status -> support.board().publish(new TaskStatusReport(TaskEnvironment.GLOBAL, status)));
         GlobalTask task = openStores(support);
         try {
             return Optional.of(new Opened(task, new GlobalReader(inputs, task, log, application)));
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             task.close();
             throw e;
         }

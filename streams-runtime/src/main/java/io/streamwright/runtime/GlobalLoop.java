@@ -1,9 +1,8 @@
 package io.streamwright.runtime;
 
-import io.streamwright.errors.StreamsException;
 import io.streamwright.runtime.global.GlobalReader;
+import io.streamwright.runtime.reading.RunLoop;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the reader of global topics on one thread, and says when tasks may begin.
@@ -14,10 +13,11 @@ final class GlobalLoop {
     private final String name;
     private final GlobalReader reader;
     private final WorkerSupport support;
+    private final RunLoop loop;
     // Volatile: set by whoever closes the application, read each turn.
     private volatile boolean closeRequested;
-    // Volatile: set once by the loop's thread, compared by others.
-    private volatile @Nullable Thread thread;
+
+    private boolean workersStarted;
 
     /**
      * Makes a loop.
@@ -30,6 +30,7 @@ final class GlobalLoop {
         this.name = name;
         this.reader = reader;
         this.support = support;
+        this.loop = new RunLoop(name, LoopSupervisor.of(support));
     }
 
     String name() {
@@ -44,7 +45,7 @@ final class GlobalLoop {
 
     /** Returns whether the calling thread is the loop's. Thread-safe. */
     boolean isCurrent() {
-        return Thread.currentThread() == thread;
+        return loop.isCurrent();
     }
 
     /**
@@ -54,41 +55,23 @@ final class GlobalLoop {
      * @param otherwise called instead, if the loop ends before
      */
     void run(Runnable whenReady, Runnable otherwise) {
-        thread = Thread.currentThread();
-        boolean ready = false;
-        RuntimeException failure = null;
-        try {
-            while (!closeRequested) {
-                reader.step(TimeUnit.NANOSECONDS.toMillis(support.clock().nanoTime()));
-                if (!ready && reader.isReady()) {
-                    ready = true;
-                    support.lifecycle().ready(name);
-                    whenReady.run();
-                }
-            }
-        } catch (RuntimeException e) {
-            failure = e;
-        } catch (Error e) {
-            failure = new StreamsException("the reader of global topics ended: " + e, e);
-        }
-        if (failure != null) {
-            support.judge().shutDown(failure);
-        }
-        if (!ready) {
-            otherwise.run();
-        }
-        support.lifecycle().workerEnded(name, closed(failure));
+        loop.run(() -> {}, () -> closeRequested, () -> step(whenReady), () -> close(otherwise));
     }
 
-    private @Nullable RuntimeException closed(@Nullable RuntimeException earlier) {
-        try {
-            reader.close();
-        } catch (RuntimeException e) {
-            if (earlier == null) {
-                return e;
-            }
-            earlier.addSuppressed(e);
+    private void step(Runnable whenReady) {
+        reader.step(TimeUnit.NANOSECONDS.toMillis(support.clock().nanoTime()));
+        if (!workersStarted && reader.isReady()) {
+            support.lifecycle().ready(name);
+            workersStarted = true;
+            whenReady.run();
         }
-        return earlier;
+    }
+
+    private void close(Runnable ifNeverReady) {
+        try (reader) {
+            if (!workersStarted) {
+                ifNeverReady.run();
+            }
+        }
     }
 }

@@ -48,9 +48,14 @@ record ProgramJudge(
         }
         try {
             return asked.handle(failure);
-        } catch (RuntimeException e) {
-            failure.addSuppressed(e);
-            LOG.error("the uncaught exception handler failed itself; the application shuts down", e);
+        } catch (Throwable e) {
+            if (e != failure) {
+                failure.addSuppressed(e);
+            }
+            LOG.error(
+                    "uncaught exception handler {} failed; the application shuts down",
+                    asked.getClass().getName(),
+                    e);
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         }
     }

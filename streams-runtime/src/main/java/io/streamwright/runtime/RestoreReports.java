@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.runtime.standby.StandbyReports;
+import io.streamwright.store.changelog.ListenerFailedException;
 import io.streamwright.store.changelog.RestoreProgress;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
@@ -52,16 +53,7 @@ final class RestoreReports implements RestoreProgress {
         tell(told -> told.onRestoreSuspended(changelog, store, records));
     }
 
-    /** A listener that fails is the program's affair; the restoring goes on. */
     private void tell(Consumer<StateRestoreListener> call) {
-        StateRestoreListener told = listener;
-        if (told == null) {
-            return;
-        }
-        try {
-            call.accept(told);
-        } catch (RuntimeException e) {
-            LOG.error("the state restore listener failed; restoring goes on", e);
-        }
+        ListenerFailedException.guard(listener, call);
     }
 }

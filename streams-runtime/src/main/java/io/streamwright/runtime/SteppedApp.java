@@ -19,6 +19,7 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.global.GlobalReader;
 import io.streamwright.runtime.query.LocalTasks;
+import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.task.Task;
 import io.streamwright.topology.Blueprint;
@@ -171,8 +172,10 @@ public final class SteppedApp {
     public boolean step() {
         Running current = required();
         GlobalReader global = current.globalReader();
+        RunLoop.clearInterrupt(settings.applicationId());
         boolean fed = global != null && global.step(nowMs());
-        boolean worked = (global == null || global.isReady()) && current.worker.step();
+        // No time passes here, so a crashed task's transaction on a global topic ends only when the task reopens.
+        boolean worked = (global == null || global.isReady() || global.isBlocked()) && current.worker.step();
         return fed || worked;
     }
 
@@ -187,7 +190,7 @@ public final class SteppedApp {
         Running current = required();
         long workerMs = current.worker.waitsUntilMs(nowMs) - nowMs;
         GlobalReader global = current.globalReader();
-        long globalMs = global == null ? 0 : Math.max(0, global.waitsUntilMs() - nowMs);
+        long globalMs = global == null ? 0 : Math.max(nowMs, global.waitsUntilMs()) - nowMs;
         return workerMs == 0 || globalMs == 0 ? Math.max(workerMs, globalMs) : Math.min(workerMs, globalMs);
     }
 
@@ -231,7 +234,7 @@ public final class SteppedApp {
         tasks().forEach(task -> task.abort(cause, nowMs()));
         GlobalReader global = required().globalReader();
         if (global != null) {
-            global.takeBack(nowMs());
+            global.rollBack();
         }
     }
 

@@ -12,6 +12,7 @@ import io.streamwright.metrics.TaskMeter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.reading.PausedInputs;
 import io.streamwright.runtime.reading.ReadFailures;
+import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.runtime.reading.WorkerInput;
 import io.streamwright.runtime.topics.RepartitionPurge;
 import io.streamwright.task.Task;
@@ -65,6 +66,7 @@ final class Worker {
     private final TaskFactory factory;
     private final LogReader reader;
     private final WorkerSupport support;
+    private final RunLoop loop;
     private final Mailbox<WorkerMessage> mailbox;
     private final Map<TaskId, PlannedTask> share = new LinkedHashMap<>();
     private final Map<TaskId, ScheduledTask> tasks = new LinkedHashMap<>();
@@ -98,8 +100,6 @@ final class Worker {
     private long readNotBeforeMs = Long.MIN_VALUE;
     // Volatile: set by whoever closes the application, read each turn.
     private volatile boolean closeRequested;
-    // Volatile: set once by the worker's thread, compared by others.
-    private volatile @Nullable Thread thread;
 
     /**
      * Makes a worker; its tasks are made by {@link #start}.
@@ -116,6 +116,7 @@ final class Worker {
         this.factory = factory;
         this.reader = reader;
         this.support = support;
+        this.loop = new RunLoop(name, LoopSupervisor.of(support));
         this.paused = new PausedInputs(reader);
         this.purge = factory.purge();
         this.commits = new CommitScheduler(this::nowMs);
@@ -179,28 +180,16 @@ final class Worker {
 
     /** Returns whether the calling thread is the worker's. Thread-safe. */
     boolean isCurrent() {
-        return Thread.currentThread() == thread;
+        return loop.isCurrent();
     }
 
     /** Runs to the end: until all its tasks are closed. Never throws. */
     void run() {
-        thread = Thread.currentThread();
-        RuntimeException failure = null;
         try {
-            start();
-            while (!isDone()) {
-                step();
-            }
-        } catch (RuntimeException e) {
-            failure = e;
-        } catch (Error e) {
-            failure = new StreamsException("worker " + name + " ended: " + e, e);
+            loop.run(this::start, this::isDone, this::step, () -> LastSteps.take(closings()));
+        } finally {
+            ended.countDown();
         }
-        if (failure != null) {
-            support.judge().shutDown(failure);
-        }
-        support.lifecycle().workerEnded(name, closeAll(failure));
-        ended.countDown();
     }
 
     /** Ends it instead of running it, as its tasks are not to begin. Called by the thread that would have started it. */
@@ -245,9 +234,6 @@ final class Worker {
 
     /** Runs one round, in which each task gets a turn, and returns whether there was any work. */
     boolean step() {
-        if (Thread.interrupted()) {
-            LOG.warn("worker {} was interrupted, which is cleared; close the application instead", name);
-        }
         beginClosing();
         boolean fetched = read(busy ? Duration.ZERO : untilNextDeadline());
         busy = takeAnswers() || fetched;
@@ -497,11 +483,15 @@ final class Worker {
     /** Closes tasks and reader at once: what is not committed is dropped. Returns the first failure, or the earlier one. */
     @Nullable
     RuntimeException closeAll(@Nullable RuntimeException earlier) {
+        return LastSteps.take(closings(), earlier);
+    }
+
+    private List<Runnable> closings() {
         List<Runnable> closings = new ArrayList<>();
         tasks().forEach(task -> closings.add(task::close));
         round.forEach(scheduled -> closings.add(scheduled.meter()::close));
         closings.add(reader::close);
-        return LastSteps.take(closings, earlier);
+        return closings;
     }
 
     /** Handles messages. Owner: the worker. */

@@ -19,6 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param storage where its committed content lies
  * @param bytes its transactions, over the committed content
  * @param typed what processors use
+ * @param checkpoints the evidence for its position
  */
 record OpenStore(
         TaskStore definition,
@@ -26,7 +27,8 @@ record OpenStore(
         StoreKeys keys,
         CommittedStorage storage,
         TransactionalStore bytes,
-        TypedStore<?, ?> typed) {
+        TypedStore<?, ?> typed,
+        Checkpointer checkpoints) {
 
     String name() {
         return definition.name();
@@ -93,6 +95,11 @@ record OpenStore(
                 : bytes.committing(new StoreUpdate(name(), next, keys.leftBehind(bytes), changes));
     }
 
+    /** Returns whether a commit that reached these offsets moves the store's position. */
+    boolean isAdvancedBy(Map<TopicPartition, Long> nextOffsets) {
+        return definition.changelog().map(nextOffsets::get).orElse(0L) > position();
+    }
+
     /** Returns whether a change is one that the changelog has. */
     private boolean isLogged(Overlay changes) {
         return changes.anyWrite(write -> keys.toChangelog(write, layout.valueLayout()) != null);
@@ -105,14 +112,14 @@ record OpenStore(
                     + options.directory() + " is at offset " + position() + " of "
                     + definition.changelog().map(TopicPartition::toString).orElse("no changelog")
                     + " and would go back to " + nextOffset
-                    + ": another changelog, or records were cut off; stop the application, delete the directory and "
-                    + "start again to restore the store from its changelog");
+                    + ": the topic was recreated or lost records while the task ran. Restart the application,"
+                    + " which compares its state with the log");
         }
     }
 
     /** Returns what restoring changelog records changes. */
     List<StoreUpdate> restoring(List<LogRecord> records, long nextOffset) {
         StoreUpdate unchanged = new StoreUpdate(name(), nextOffset, receiver -> {});
-        return bytes.restoring(keys.restoring(bytes, records, layout.valueLayout(), unchanged));
+        return checkpoints.carry(bytes.restoring(keys.restoring(bytes, records, layout.valueLayout(), unchanged)));
     }
 }

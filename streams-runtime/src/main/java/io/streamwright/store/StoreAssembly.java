@@ -1,6 +1,5 @@
 package io.streamwright.store;
 
-import io.streamwright.loop.Clock;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
@@ -189,7 +188,7 @@ final class StoreAssembly {
         // A task that keeps nothing in memory must not lower the budget of the others.
         StateMemory memory = options.memoryMaxBytes() == 0 ? new StateMemory() : StateMemory.PROCESS;
         return opened(new TieredStorage(
-                options.taskId(), disk, memory, options.memoryMaxBytes(), options.flushLimits(), Clock.system()));
+                options.taskId(), disk, memory, options.memoryMaxBytes(), options.flushLimits(), options.clock()));
     }
 
     private OpenStore open(
@@ -201,7 +200,8 @@ final class StoreAssembly {
         store.open(bytes, serdeTopic(definition, options.context()), options.context());
         view.add(new ViewedStore(
                 definition.name(), definition.changelog(), storage.store(definition.name()), store.likewise()));
-        return new OpenStore(definition, layout(definition), keys, storage, bytes, store);
+        return new OpenStore(
+                definition, layout(definition), keys, storage, bytes, store, new Checkpointer(definition, storage));
     }
 
     /**
@@ -228,7 +228,11 @@ final class StoreAssembly {
     }
 
     private StoreLayout layout(TaskStore definition) {
-        return new StoreLayout(definition.name(), ValueLayout.of(spec(definition)), definition.changelog());
+        return new StoreLayout(
+                definition.name(),
+                ValueLayout.of(spec(definition)),
+                definition.changelog(),
+                definition.writesChangelog());
     }
 
     private CommittedStorage storage(StoreLocation location) {
@@ -249,8 +253,8 @@ final class StoreAssembly {
                         .isPresent()) {
                     layouts.add(layout(store));
                     if (spec(store) instanceof KeyValueStoreSpec<?, ?> rows && rows.rowsByTime()) {
-                        layouts.add(
-                                new StoreLayout(RowTime.indexOf(store.name()), ValueLayout.PLAIN, Optional.empty()));
+                        layouts.add(new StoreLayout(
+                                RowTime.indexOf(store.name()), ValueLayout.PLAIN, Optional.empty(), false));
                     }
                 }
             }

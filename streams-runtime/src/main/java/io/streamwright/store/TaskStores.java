@@ -8,7 +8,7 @@ import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
-import io.streamwright.processor.TaskId;
+import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
@@ -22,10 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +59,7 @@ public final class TaskStores implements AutoCloseable {
     /** Whether there is a transaction between {@link #seal} and its decision. */
     private boolean sealed;
 
+    private long sealedAtMs;
     private boolean closed;
 
     private TaskStores(TaskStoresOptions options, Owner owner) {
@@ -92,7 +93,7 @@ public final class TaskStores implements AutoCloseable {
                     opened.buffers.add(buffer);
                 }
             });
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             opened.closeAfter(e);
             throw e;
         }
@@ -167,7 +168,7 @@ public final class TaskStores implements AutoCloseable {
         return named(store).position();
     }
 
-    private OpenStore named(String name) {
+    OpenStore named(String name) {
         OpenStore store = stores.get(name);
         if (store == null) {
             throw new InvalidStateStoreException(
@@ -212,8 +213,8 @@ public final class TaskStores implements AutoCloseable {
                         + ": the processor that keeps a read-only store may write to that store only");
             });
             seal();
-            commit(Map.of(source, nextOffset));
-        } catch (RuntimeException | Error e) {
+            apply(Map.of(), Map.of(source, nextOffset), false);
+        } catch (Throwable e) {
             rollback();
             throw e;
         }
@@ -241,43 +242,35 @@ public final class TaskStores implements AutoCloseable {
         emptied.bytes().afterRestore();
     }
 
-    /**
-     * Goes to the first record that a changelog still holds; what the store held before cannot be brought up to date, and is dropped.
-     *
-     * @param store one that misses what the changelog no longer holds, or a fresh one
-     * @param startOffset offset of that record
-     */
-    public void startOver(String store, long startOffset) {
-        long position = position(store);
-        if (position > 0) {
-            LOG.warn(
-                    "task={} store={} changelog={} position={} logStart={}: the log no longer holds what the store misses, "
-                            + "the store is emptied and restored from the start of the log",
-                    options.taskId(),
-                    store,
-                    changelog(store).orElseThrow(),
-                    position,
-                    startOffset);
-            reset(store);
-        }
-        restore(store, List.of(), startOffset);
+    /** Returns the evidence for a store's position; empty for a new store. */
+    public Optional<Checkpoint> checkpoint(String store) {
+        return named(store).checkpoints().current();
     }
 
-    /**
-     * Refuses a changelog that ends before what the store has of it.
-     *
-     * @throws StoreInvariantException if it does; nothing was changed
-     */
-    public void requireNotBehind(String store, long endOffset) {
-        long position = position(store);
-        if (position > endOffset) {
-            throw new StoreInvariantException("store " + store + " of task " + options.taskId() + " in "
-                    + options.directory() + " is at offset " + position + " of changelog "
-                    + changelog(store).orElseThrow() + ", which was committed up to " + endOffset
-                    + " only: the log lost records or is not the one that the "
-                    + "store was written with. Stop the application, delete the directory and start again to restore the "
-                    + "store from the changelog, or give back the log that belongs to it");
-        }
+    /** Records that a store was compared with its changelog. */
+    public void checkpoint(String store, Checkpoint checkpoint) {
+        owner.check();
+        view.write(() -> named(store).checkpoints().verified(checkpoint));
+    }
+
+    /** Notes the partition time that the open transaction has reached, for a store that is restored from this input. */
+    public void notePartitionTime(TopicPartition input, long time) {
+        checkpointsOf(input).forEach(checkpoints -> checkpoints.notePartitionTime(time));
+    }
+
+    /** Returns the partition time at the position of the store that is restored from an input; negative if unknown. */
+    public long partitionTime(TopicPartition input) {
+        return checkpointsOf(input)
+                .mapToLong(Checkpointer::partitionTime)
+                .findAny()
+                .orElse(Checkpoint.NO_PARTITION_TIME);
+    }
+
+    private Stream<Checkpointer> checkpointsOf(TopicPartition input) {
+        return restoredThrough.keySet().stream()
+                .map(this::named)
+                .filter(store -> store.definition().changelog().equals(Optional.of(input)))
+                .map(OpenStore::checkpoints);
     }
 
     /** Returns whether {@link #prefetch} is worth calling: a store that is being read is large, or partly on disk. */
@@ -352,6 +345,8 @@ public final class TaskStores implements AutoCloseable {
         }
         stores.values().forEach(OpenStore::checkWritten);
         stores.values().forEach(store -> store.bytes().seal());
+        stores.values().forEach(store -> store.checkpoints().seal());
+        sealedAtMs = options.clock().nowMs();
         sealed = true;
     }
 
@@ -375,6 +370,11 @@ public final class TaskStores implements AutoCloseable {
      * @param nextOffsets as above
      */
     public void commit(Map<TopicPartition, Long> consumed, Map<TopicPartition, Long> nextOffsets) {
+        // An empty transaction never reaches the log, so it does not show that the task still owns its changelogs.
+        apply(consumed, nextOffsets, stores.values().stream().anyMatch(store -> store.isAdvancedBy(nextOffsets)));
+    }
+
+    private void apply(Map<TopicPartition, Long> consumed, Map<TopicPartition, Long> nextOffsets, boolean isUpToDate) {
         owner.check();
         if (!sealed) {
             throw new IllegalStateException("task " + options.taskId() + " has no sealed transaction to commit");
@@ -383,6 +383,9 @@ public final class TaskStores implements AutoCloseable {
         Map<CommittedStorage, List<StoreUpdate>> updates = new LinkedHashMap<>();
         for (OpenStore store : stores.values()) {
             List<StoreUpdate> changed = store.update(nextOffsets, options);
+            changed = isUpToDate
+                    ? store.checkpoints().renew(changed, sealedAtMs)
+                    : store.checkpoints().carry(changed);
             if (!changed.isEmpty()) {
                 updates.computeIfAbsent(store.storage(), any -> new ArrayList<>())
                         .addAll(changed);
@@ -393,6 +396,7 @@ public final class TaskStores implements AutoCloseable {
         stores.values().forEach(store -> store.bytes().afterCommit());
         stores.values().forEach(store -> store.bytes().iterators().lookBetweenTransactions(options.taskId()));
         sealed = false;
+        stores.values().forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));
     }
 
     /** Drops what the open and the committing transaction wrote. Costs nothing that depends on the size of the state. */
@@ -435,12 +439,11 @@ public final class TaskStores implements AutoCloseable {
         return view;
     }
 
-    /** Returns the changelogs that the task's transactions write. */
-    public Set<TopicPartition> writtenChangelogs() {
+    /** Returns the stores' positions in the changelogs that the task's transactions write. */
+    public Map<TopicPartition, Long> changelogPositions() {
         return logged().stream()
                 .filter(TaskStore::writesChangelog)
-                .map(store -> store.changelog().orElseThrow())
-                .collect(Collectors.toUnmodifiableSet());
+                .collect(Collectors.toMap(store -> store.changelog().orElseThrow(), store -> position(store.name())));
     }
 
     /** Returns the stores that are restored from a changelog. */
@@ -451,12 +454,8 @@ public final class TaskStores implements AutoCloseable {
                 .toList();
     }
 
-    TaskId taskId() {
-        return options.taskId();
-    }
-
-    String applicationId() {
-        return options.context().applicationId();
+    TaskStoresOptions options() {
+        return options;
     }
 
     /** Returns the bytes of a store. */

@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.FlushLimits;
@@ -17,6 +18,7 @@ import java.util.List;
  * @param context what stores may know of their task; default serdes come from it
  * @param memoryMaxBytes the process's budget for committed state on the heap; 0 writes this task's commits straight to disk
  * @param flushLimits when committed state goes to disk
+ * @param clock dates checkpoints and flushes
  */
 public record TaskStoresOptions(
         TaskId taskId,
@@ -25,7 +27,8 @@ public record TaskStoresOptions(
         RecordInWork current,
         StateStoreContext context,
         long memoryMaxBytes,
-        FlushLimits flushLimits) {
+        FlushLimits flushLimits,
+        Clock clock) {
 
     public TaskStoresOptions {
         stores = List.copyOf(stores);
@@ -35,7 +38,7 @@ public record TaskStoresOptions(
         }
     }
 
-    /** The same with {@link FlushLimits#DEFAULT}. */
+    /** The same with {@link FlushLimits#DEFAULT} and the system clock. */
     public TaskStoresOptions(
             TaskId taskId,
             Path directory,
@@ -43,6 +46,6 @@ public record TaskStoresOptions(
             RecordInWork current,
             StateStoreContext context,
             long memoryMaxBytes) {
-        this(taskId, directory, stores, current, context, memoryMaxBytes, FlushLimits.DEFAULT);
+        this(taskId, directory, stores, current, context, memoryMaxBytes, FlushLimits.DEFAULT, Clock.system());
     }
 }

@@ -15,7 +15,10 @@ import io.streamwright.state.Stores;
 import io.streamwright.store.TaskStore;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.TaskStoresOptions;
-import io.streamwright.store.view.Catchup;
+import io.streamwright.store.changelog.Divergence;
+import io.streamwright.store.changelog.Replica;
+import io.streamwright.store.committed.Checkpoint;
+import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.fault.FaultCounts;
 import io.streamwright.task.fault.RecordFault;
@@ -31,17 +34,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 
 /**
- * Keeps the application's global stores: takes the records of their topics through the processors that keep them.
+ * Maintains the application's global stores by passing the records of their topics through their processors.
  *
- * <p>Nothing is written to the log, so there is no transaction of the log. Still all or nothing holds: what a step makes of records and
- * the offsets that it reached become the committed content in one write, so that a process that is killed goes on where it was. Offsets
- * lie in a store of their own beside the others, one for each place where stores are kept: those on the heap go when their content goes.
+ * <p>There is no transaction on the log, but the writes of a batch and the offset after it are committed atomically. The
+ * offsets are in a store of their own, one on disk and one on the heap, so that they last as long as the entries.
  *
  * <p>Owner: the loop that reads global topics. {@link #readOnly} alone may be called by any thread.
  */
@@ -56,6 +57,10 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     private final TaskContext context;
     private final Map<String, StoreFeed> feeds = new LinkedHashMap<>();
     private final Map<String, KeyValueStore<String, Long>> positions = new HashMap<>();
+    /** The committed position in each partition. */
+    private final Map<TopicPartition, Long> consumed = new HashMap<>();
+    /** Whether tasks may be reading the stores. */
+    private boolean inUse;
 
     /**
      * Opens the stores; processors are made when the first records come.
@@ -89,7 +94,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
                 feeds.put(store, new StoreFeed(part, context, settings.handlers(), settings.defaultExtractor()));
                 positions.put(store, positionsIn(required(locations, store)));
             }
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             context.stores().close();
             throw e;
         }
@@ -154,47 +159,40 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         return stores;
     }
 
-    /** Returns the offset of a topic's partition that a store has reached; empty if it has read nothing of it. */
-    public OptionalLong position(String store, TopicPartition partition) {
+    /** Returns a store for the follower of its topic. Call it once, before the first step. */
+    public Replica replica(String store, List<TopicPartition> partitions) {
         owner.check();
-        Long position = positions(store).get(key(store, partition));
-        return position == null ? OptionalLong.empty() : OptionalLong.of(position);
+        boolean hasPosition = false;
+        for (TopicPartition partition : partitions) {
+            Long position = positions(store).get(key(store, partition));
+            consumed.put(partition, position == null ? 0 : position);
+            hasPosition |= position != null;
+        }
+        if (!hasPosition) {
+            empty(store); // it may hold rows of another topic, or be a custom store that outlived its positions
+        }
+        return new GlobalReplica(store, partitions);
     }
 
     private static String key(String store, TopicPartition partition) {
         return store + " " + partition;
     }
 
-    /**
-     * Empties a store and forgets how far it was.
-     *
-     * @param missingOffsets how many it then misses
-     */
-    public void startOver(String store, long missingOffsets) {
-        owner.check();
-        view().restoring(store, new Catchup(0, missingOffsets));
+    /** Positions go first: after a crash in between, the store has none and is emptied again. */
+    private void empty(String store) {
+        forgetPositions(store);
+        context.stores().reset(store);
+    }
+
+    private void forgetPositions(String store) {
         KeyValueStore<String, Long> offsets = positions(store);
         List<String> known = new ArrayList<>();
         try (KeyValueIterator<String, Long> all =
                 offsets.prefixScan(store + " ", Serdes.String().serializer())) {
             all.forEachRemaining(entry -> known.add(entry.key));
         }
-        // First the offsets: a store without any is emptied again, should the process end in between.
         known.forEach(offsets::delete);
-        write();
-        context.stores().reset(store);
-    }
-
-    /** Goes on with a partition at an offset. */
-    public void seek(String store, TopicPartition partition, long offset) {
-        owner.check();
-        feed(store).seek(partition, offset);
-    }
-
-    /** Takes over what was read for a store. */
-    public void add(String store, FetchedRecords fetched) {
-        owner.check();
-        feed(store).add(fetched);
+        commit(Map.of());
     }
 
     private StoreFeed feed(String store) {
@@ -209,60 +207,42 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         return Objects.requireNonNull(byStore.get(store), () -> "no global store " + store);
     }
 
-    /** Returns whether nothing waits that was read. */
-    public boolean isDrained() {
-        return feeds.values().stream().allMatch(StoreFeed::isDrained);
-    }
-
     /**
-     * Does a bounded amount of work, and makes it the committed content. Returns whether there was any.
+     * Starts the processors that have had no record, and commits writes that no record caused.
      *
-     * @throws StreamsException if a record fails; all since the last step that succeeded is taken back, and every partition is to be
-     *     sought again
+     * @return whether there were such writes
+     * @throws StreamsException if a processor fails; uncommitted writes are rolled back
      */
     public boolean step() {
         owner.check();
-        boolean worked = false;
-        for (Map.Entry<String, StoreFeed> feed : feeds.entrySet()) {
-            try {
-                long endMs = context.environment().monotonicMs() + MAX_STEP_MS;
-                worked |= feed.getValue().process(RECORDS_PER_STEP, endMs) > 0;
-            } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
-                StreamsException failure = failure(feed.getKey(), e);
-                rewindAfter(failure);
-                throw failure;
-            }
-        }
-        feeds.forEach((store, feed) -> feed.positions().forEach((partition, offset) -> note(store, partition, offset)));
-        return write() || worked;
+        feeds.forEach((store, feed) -> guarded(store, feed::open));
+        return commit(Map.of());
     }
 
-    private void note(String store, TopicPartition partition, long offset) {
-        String key = key(store, partition);
-        KeyValueStore<String, Long> offsets = positions(store);
-        if (!Long.valueOf(offset).equals(offsets.get(key))) {
-            offsets.put(key, offset);
+    private void guarded(String store, Runnable work) {
+        try {
+            work.run();
+        } catch (Throwable e) {
+            StreamsException failure = failure(store, e);
+            rewindAfter(failure);
+            throw failure;
         }
     }
 
-    /** Makes what was written since the last call the committed content, in one write; returns whether there was anything. */
-    private boolean write() {
+    /** Commits all writes atomically, and returns whether there were any. */
+    private boolean commit(Map<TopicPartition, Long> reached) {
         if (!context.stores().hasChanges()) {
             return false;
         }
         context.stores().writeChanges((changelog, timestamp, key, value, headers) -> {
-            throw new IllegalStateException("a global store has no changelog, and was to write to " + changelog);
+            throw new IllegalStateException("a global store has no changelog, but wrote to " + changelog);
         });
+        Map<TopicPartition, Long> next = new HashMap<>(consumed);
+        next.putAll(reached);
         context.stores().seal();
-        context.stores().commit(consumed(), Map.of());
+        context.stores().commit(next, Map.of());
+        consumed.putAll(reached);
         return true;
-    }
-
-    /** Returns the offset before which everything has taken effect, by partition. */
-    private Map<TopicPartition, Long> consumed() {
-        Map<TopicPartition, Long> consumed = new HashMap<>();
-        feeds.values().forEach(feed -> consumed.putAll(feed.positions()));
-        return consumed;
     }
 
     private StreamsException failure(String store, Throwable error) {
@@ -286,13 +266,14 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         return context.stores().view();
     }
 
-    /** All stores are complete: they answer questions from now on. */
+    /** Opens the stores to queries and tasks. */
     public void caughtUp() {
-        view().catchUpTo(consumed());
+        inUse = true;
+        view().catchUpTo(consumed);
         view().caughtUp();
     }
 
-    /** Takes back what is not committed, and closes the processors; every partition is to be sought again. */
+    /** Drops uncommitted writes and closes the processors. */
     public void rewind() {
         owner.check();
         context.stores().rollback();
@@ -317,14 +298,14 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
             records += feed.records();
             faults = faults.plus(feed.faults().counts());
         }
-        boolean settled = isDrained() && !context.stores().hasChanges();
+        boolean settled = inUse && !context.stores().hasChanges();
         return new TaskStatus(
                 state,
                 records,
                 context.dropped(),
                 faults,
                 TransactionCounters.NONE,
-                consumed(),
+                Map.copyOf(consumed),
                 Optional.empty(),
                 settled);
     }
@@ -333,5 +314,68 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     @Override
     public void close() {
         context.stores().close();
+    }
+
+    private final class GlobalReplica implements Replica {
+        private final String store;
+        private final List<TopicPartition> partitions;
+
+        GlobalReplica(String store, List<TopicPartition> partitions) {
+            this.store = store;
+            this.partitions = List.copyOf(partitions);
+        }
+
+        @Override
+        public String name() {
+            return store;
+        }
+
+        @Override
+        public List<TopicPartition> partitions() {
+            return partitions;
+        }
+
+        @Override
+        public boolean endsAtCommittedOffset() {
+            return false;
+        }
+
+        @Override
+        public long position(TopicPartition partition) {
+            return consumed.getOrDefault(partition, 0L);
+        }
+
+        @Override
+        public Optional<Checkpoint> checkpoint() {
+            return context.stores().checkpoint(store);
+        }
+
+        @Override
+        public void checkpoint(Checkpoint checkpoint) {
+            context.stores().checkpoint(store, checkpoint);
+        }
+
+        @Override
+        public void apply(FetchedRecords fetched) {
+            guarded(store, () -> {
+                long deadlineMs = context.environment().monotonicMs() + MAX_STEP_MS;
+                long position = feed(store).process(fetched, RECORDS_PER_STEP, deadlineMs);
+                positions(store).put(key(store, fetched.partition()), position);
+                commit(Map.of(fetched.partition(), position));
+            });
+        }
+
+        @Override
+        public void clear(Divergence divergence) {
+            if (inUse) {
+                forgetPositions(store); // the next start might not see the divergence
+                throw new StoreInvariantException("global store " + store + " must be rebuilt: " + divergence.reason()
+                        + ". Running tasks would read an incomplete store meanwhile. Restart the application,"
+                        + " which rebuilds it before any task starts");
+            }
+            rewind();
+            empty(store);
+            partitions.forEach(partition -> consumed.put(partition, 0L));
+        }
     }
 }

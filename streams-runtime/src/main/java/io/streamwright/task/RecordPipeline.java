@@ -257,6 +257,7 @@ final class RecordPipeline implements TransactionParticipant {
             CommittedTime time =
                     new CommittedTime(queue.partitionTime(), context.time().closings());
             offsets.put(queue.partition(), new OffsetAndMetadata(queue.consumedOffset(), time.encode()));
+            context.stores().notePartitionTime(queue.partition(), queue.partitionTime());
         }
         return offsets;
     }

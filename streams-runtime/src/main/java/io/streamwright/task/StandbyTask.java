@@ -1,30 +1,24 @@
 package io.streamwright.task;
 
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.processor.TaskId;
-import io.streamwright.store.TaskStore;
+import io.streamwright.store.TaskReplica;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.TaskStoresOptions;
-import io.streamwright.store.view.Catchup;
+import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.view.TaskView;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.apache.kafka.common.TopicPartition;
 
 /**
- * The stores of a task that runs elsewhere: they follow its changelogs, and process nothing.
+ * The stores of a task that is active on another instance. They use the task's directory, so a promotion restores little.
  *
- * <p>They are the same directory that the task would use here, so when it comes it misses little.
- *
- * <p>Owner: the loop that follows.
+ * <p>Owner: the standby loop.
  */
 public final class StandbyTask implements AutoCloseable {
     private final TaskId id;
     private final TaskContext context;
-    private final Map<TopicPartition, TaskStore> logged = new LinkedHashMap<>();
+    private final List<Replica> replicas;
     private final List<StoreFeed> feeds = new ArrayList<>();
 
     /**
@@ -37,7 +31,6 @@ public final class StandbyTask implements AutoCloseable {
      */
     public StandbyTask(TaskDefinition definition, TaskEnvironment environment, TaskSettings settings) {
         this.id = environment.taskId();
-        definition.stores().forEach(store -> store.changelog().ifPresent(from -> logged.put(from, store)));
         this.context = new TaskContext(
                 environment,
                 definition.subTopology(),
@@ -49,6 +42,7 @@ public final class StandbyTask implements AutoCloseable {
                         cursor,
                         new StoreContext(environment, cursor),
                         0)));
+        this.replicas = TaskReplica.allOf(context.stores());
         try {
             definition.restoredThrough().forEach((store, keeper) -> {
                 StoreFeed feed = new StoreFeed(
@@ -59,7 +53,7 @@ public final class StandbyTask implements AutoCloseable {
                 feeds.add(feed);
                 context.stores().restoreThrough(store, feed::processAll);
             });
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             context.stores().close();
             throw e;
         }
@@ -69,52 +63,16 @@ public final class StandbyTask implements AutoCloseable {
         return id;
     }
 
-    /** Returns the stores that can be followed, by changelog. */
-    public Map<TopicPartition, TaskStore> logged() {
-        return Map.copyOf(logged);
+    /** Returns the stores that have a changelog. */
+    public List<Replica> replicas() {
+        return replicas;
     }
 
-    /** Returns the next offset of its changelog that a store misses. */
-    public long position(String store) {
-        return context.stores().position(store);
-    }
-
-    /** Returns the same of all stores, added up. */
+    /** Returns the sum of their changelog positions. */
     public long positions() {
-        return logged.values().stream()
-                .mapToLong(store -> position(store.name()))
+        return replicas.stream()
+                .mapToLong(store -> context.stores().position(store.name()))
                 .sum();
-    }
-
-    /**
-     * Prepares a store to be followed from where it is.
-     *
-     * @param startOffset the first offset that its changelog still holds
-     * @param endOffset the one behind the last
-     * @throws io.streamwright.store.committed.StoreInvariantException if the store is ahead of its changelog; nothing was changed
-     */
-    public void begin(String store, long startOffset, long endOffset) {
-        context.stores().requireNotBehind(store, endOffset);
-        if (position(store) < startOffset) {
-            context.stores().startOver(store, startOffset);
-        }
-        reached(store, endOffset);
-    }
-
-    /**
-     * Puts records into a store.
-     *
-     * @param fetched what comes next of its changelog
-     * @param endOffset where that ends, as far as is known
-     */
-    public void follow(String store, FetchedRecords fetched, long endOffset) {
-        context.stores().restore(store, fetched.records(), fetched.nextOffset());
-        reached(store, endOffset);
-    }
-
-    /** Notes how far a store is, for questions. */
-    private void reached(String store, long endOffset) {
-        context.stores().view().restoring(store, new Catchup(position(store), endOffset));
     }
 
     /** Returns the content, for other threads: it is always a little behind. */

@@ -9,7 +9,6 @@ import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.output.NoOutput;
 import io.streamwright.topology.SubTopology;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -17,13 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the records of one topic through the source and the processor that keep a store, outside of any transaction of the log: for a
- * global store, and for a read-only store of a task that is restored.
+ * Passes records through the source and the processor that maintain a store, outside of any transaction. It feeds global
+ * stores, and restores the stores whose changelog is a source topic.
  *
- * <p>Owner: who owns the store.
+ * <p>Owner: the thread that owns the store.
  */
 final class StoreFeed {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFeed.class);
+    private static final long NO_DEADLINE = Long.MAX_VALUE;
 
     private final TaskContext context;
     private final RecordFaults faults;
@@ -58,49 +58,27 @@ final class StoreFeed {
         return records;
     }
 
-    /** Reads a partition from an offset on, and forgets what was fetched of it. */
-    void seek(TopicPartition partition, long offset) {
-        queues.computeIfAbsent(partition, any -> new InputQueue(partition, source))
-                .reset(offset, TaskTime.UNKNOWN);
-    }
-
-    void add(FetchedRecords fetched) {
-        queue(fetched.partition()).add(fetched, Long.MAX_VALUE);
-    }
-
-    private InputQueue queue(TopicPartition partition) {
-        InputQueue queue = queues.get(partition);
-        if (queue == null) {
-            throw new IllegalStateException("partition " + partition + " feeds no store before it is sought");
-        }
-        return queue;
-    }
-
-    /** Returns whether nothing that was fetched waits. */
-    boolean isDrained() {
-        return queues.values().stream().allMatch(queue -> queue.size() == 0);
-    }
-
-    /** Returns the offset before which everything is processed, by partition. */
-    Map<TopicPartition, Long> positions() {
-        Map<TopicPartition, Long> positions = new HashMap<>();
-        queues.forEach((partition, queue) -> positions.put(partition, queue.consumedOffset()));
-        return positions;
-    }
-
-    /** Processes all records of a batch, whatever came before it. */
+    /** Restores a batch. The timestamp extractor sees the same partition times as when the records were processed. */
     void processAll(FetchedRecords fetched) {
-        TopicPartition partition = fetched.partition();
-        if (!queues.containsKey(partition)) {
-            seek(partition, fetched.nextOffset());
-        }
-        add(fetched);
+        InputQueue queue = queue(fetched.partition());
+        queue.reset(fetched.nextOffset(), context.stores().partitionTime(fetched.partition()));
         try {
-            process(Integer.MAX_VALUE, Long.MAX_VALUE);
-        } catch (RuntimeException | Error e) {
+            process(fetched, Integer.MAX_VALUE, NO_DEADLINE);
+            graph.emitPending(); // frees the table's cache; there are no children to receive the updates
+            faults.check();
+        } catch (Throwable e) {
             closeAfter(e);
             throw e;
         }
+        context.stores().notePartitionTime(fetched.partition(), queue.partitionTime());
+    }
+
+    private InputQueue queue(TopicPartition partition) {
+        return queues.computeIfAbsent(partition, any -> {
+            InputQueue queue = new InputQueue(partition, source);
+            queue.reset(0, TaskTime.UNKNOWN);
+            return queue;
+        });
     }
 
     private void closeAfter(Throwable failure) {
@@ -111,27 +89,32 @@ final class StoreFeed {
         }
     }
 
-    /**
-     * Processes records that wait.
-     *
-     * @param most how many at most
-     * @param endMs of the clock that never goes back: none is begun behind it
-     * @return how many there were
-     */
-    int process(int most, long endMs) {
+    /** Creates and initializes the processor, unless it is running. */
+    void open() {
         if (!open) {
-            open = true; // also if it fails half-way: what was made is to be closed
+            open = true; // a processor whose init fails is closed too
             graph.init();
         }
-        int processed = 0;
-        for (InputQueue queue : queues.values()) {
-            while (processed < most && context.environment().monotonicMs() <= endMs && queue.peek() != null) {
-                process(queue);
-                processed++;
+    }
+
+    /**
+     * Processes the first records of a batch, at least one, and returns the offset to continue at.
+     *
+     * @param deadlineMs the monotonic time after which no further record is started
+     */
+    long process(FetchedRecords fetched, int maxRecords, long deadlineMs) {
+        open();
+        InputQueue queue = queue(fetched.partition());
+        queue.reset(fetched.nextOffset(), queue.partitionTime());
+        queue.add(fetched, Long.MAX_VALUE);
+        for (int count = 0; count < maxRecords && queue.peek() != null; count++) {
+            process(queue);
+            records++;
+            if (deadlineMs != NO_DEADLINE && context.environment().monotonicMs() > deadlineMs) {
+                break;
             }
         }
-        records += processed;
-        return processed;
+        return queue.consumedOffset();
     }
 
     private void process(InputQueue queue) {
@@ -146,7 +129,7 @@ final class StoreFeed {
         }
     }
 
-    /** Closes the processor, whose fields are no store's: the next record finds a new one. What failed and what waits is forgotten. */
+    /** Closes the processor, whose fields are not transactional. The next record gets a new one. */
     void close() {
         faults.rewound();
         queues.clear();

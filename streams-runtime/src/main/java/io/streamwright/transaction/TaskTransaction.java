@@ -17,9 +17,12 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Throwables;
 import io.streamwright.errors.TransactionErrorResponse.Action;
 import io.streamwright.log.CommitResult;
+import io.streamwright.loop.LastSteps;
 import io.streamwright.store.RestoreProcess;
 import io.streamwright.store.TaskStores;
+import io.streamwright.store.changelog.ListenerFailedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -48,6 +51,7 @@ public final class TaskTransaction {
     private static final Logger LOG = LoggerFactory.getLogger(TaskTransaction.class);
     private static final long AT_ONCE = Long.MIN_VALUE;
     private static final long NEVER = Long.MAX_VALUE;
+    private static final long BLOCKED_RESTORE_BACKOFF_MS = 10;
 
     private final TransactionResources resources;
     private final TaskStores stores;
@@ -153,8 +157,7 @@ public final class TaskTransaction {
     /** Returns when {@link #step} has work; {@link Long#MAX_VALUE} if only a record or a response brings any. */
     public long nextStepMs() {
         return switch (state) {
-            case RESTORING -> AT_ONCE;
-            case REINITIALIZING, COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs;
+            case REINITIALIZING, RESTORING, COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs;
             case COMMITTING, ABORTING -> calledAtMs + resources.errors().answerTimeoutMs();
             case OPENING, REWINDING, IDLE, OPEN, CLOSED -> NEVER;
         };
@@ -457,7 +460,6 @@ public final class TaskTransaction {
             resolveUndecided(offsets);
             stores.view().catchUpTo(Positions.of(offsets));
             restore = RestoreProcess.start(resources.log(), stores, resources.restoreProgress());
-            failedOpenings = 0;
             moveTo(RESTORING);
         } catch (RuntimeException | Error e) {
             openFailed(e, LogCall.OPEN, nowMs);
@@ -469,7 +471,8 @@ public final class TaskTransaction {
         boolean tookEffect = offsets.equals(undecided) && !offsets.equals(committed);
         undecided = null; // if applying fails, the stores catch up from their changelogs
         if (tookEffect) {
-            apply(offsets, resources.log().topics().stableOffsets(stores.writtenChangelogs()));
+            // Its changelog offsets are unknown, so the positions stay and the restore reads its records again.
+            apply(offsets, stores.changelogPositions());
             LOG.info("{} commit without a response had taken effect", describe());
         }
         stores.rollback();
@@ -495,25 +498,32 @@ public final class TaskTransaction {
 
     private void restore(long nowMs) {
         try {
-            if (!requireNonNull(restore).step(Duration.ZERO)) {
+            RestoreProcess process = requireNonNull(restore);
+            if (!process.step(Duration.ZERO)) {
+                notBeforeMs = process.waitingFor().isPresent() ? nowMs + BLOCKED_RESTORE_BACKOFF_MS : AT_ONCE;
                 return;
             }
         } catch (RuntimeException e) {
-            if (participant.hasFailed(e)) {
+            if (e instanceof ListenerFailedException || participant.hasFailed(e)) {
                 throw e;
             }
-            closeRestore();
-            openFailed(e, LogCall.RESTORE, nowMs);
+            try {
+                closeRestore();
+            } finally {
+                openFailed(e, LogCall.RESTORE, nowMs);
+            }
             return;
         }
+        failedOpenings = 0;
         closeRestore();
         rewind(nowMs);
     }
 
     private void closeRestore() {
-        if (restore != null) {
-            restore.close();
-            restore = null;
+        RestoreProcess process = restore;
+        restore = null;
+        if (process != null) {
+            process.close();
         }
     }
 
@@ -538,9 +548,7 @@ public final class TaskTransaction {
     /** Releases the transactional id. Uncommitted work is dropped here, and on the log by the id's next owner. */
     public void close() {
         moveTo(CLOSED);
-        closeRestore();
-        writer.giveUp();
-        stores.rollback();
+        LastSteps.take(List.of(this::closeRestore, writer::giveUp, stores::rollback));
     }
 
     private static Throwable causeOf(@Nullable Throwable error) {

@@ -14,7 +14,6 @@ import io.streamwright.kstream.GlobalKTable;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.processor.StateRestoreListener;
@@ -363,21 +362,32 @@ class GlobalStoresOnEngineTest {
     }
 
     @Test
-    void logThatIsNotTheOneOfTheStore_stopsTheApplicationAndIsNamed() throws InterruptedException {
-        writeRows(0, 100);
-        runToEnd(join());
-        try (AppHarness other = new AppHarness(directory, Logs.installed())) {
-            other.createTopic("in", 1);
-            other.createTopic("out", 1);
-            other.createTopic("rows", 3);
-            StreamsApp app = new StreamsApp(join(), other.settings());
+    void rowsLostWhileTasksRun_stopTheApplication_andTheRestartRebuildsTheTable() throws InterruptedException {
+        writeRows(0, 30);
+        CountDownLatch paused = new CountDownLatch(1);
+        CountDownLatch goOn = new CountDownLatch(1);
+        try (StreamsApp app = app(kept(record -> {
+            if (record.key().equals("pause")) {
+                paused.countDown();
+                awaitLatch(goOn);
+            }
+        }))) {
+            app.setUncaughtExceptionHandler(failure -> StreamThreadExceptionResponse.REPLACE_THREAD);
             app.start();
+            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            harness.write("rows", "pause", "");
+            assertThat(paused.await(30, TimeUnit.SECONDS)).isTrue();
+            writeRows(30, 60);
+            harness.log().topics().deleteRecordsBefore(harness.log().topics().endOffsets(partitions()));
+            goOn.countDown();
+
             assertThat(AppHarness.awaitFailure(app))
-                    .hasMessageContainingAll(
-                            "global store table is at offset",
-                            "of rows-",
-                            "was committed up to 0 only",
-                            "directory global");
+                    .hasMessageContainingAll("global store kept must be rebuilt", "Restart");
+        }
+        writeRows(60, 61);
+        try (StreamsApp app = app(kept(record -> {}))) {
+            app.start();
+            assertThat(RestoreFixture.rows(app, "kept")).containsOnlyKeys("r60");
         }
     }
 

@@ -8,7 +8,6 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.kstream.Consumed;
-import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
@@ -23,7 +22,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.Serdes;
@@ -145,21 +143,6 @@ class HostileProgramTest {
         app.close();
 
         assertThat(harness.read("out")).containsExactly("new=1@0");
-    }
-
-    @Test
-    void restoreListenerThatThrows_doesNotKeepTheStoresFromBeingComplete() throws InterruptedException {
-        harness.write("in", "a", "1", "b", "1", "a", "1");
-        harness.runToEnd(counting(Count::new));
-        new StreamsApp(counting(Count::new), harness.settings()).cleanUp();
-        harness.write("in", "a", "1");
-        try (StreamsApp app = new StreamsApp(counting(Count::new), harness.settings())) {
-            app.setGlobalStateRestoreListener(new FailingRestoreListener());
-            app.start();
-
-            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
-        }
-        assertThat(counts("out")).endsWith("a=3");
     }
 
     @Test
@@ -319,23 +302,6 @@ class HostileProgramTest {
         @Override
         public void close() {
             add("total", seen);
-        }
-    }
-
-    private static final class FailingRestoreListener implements StateRestoreListener {
-        @Override
-        public void onRestoreStart(TopicPartition partition, String store, long from, long to) {
-            throw new IllegalStateException("listener");
-        }
-
-        @Override
-        public void onBatchRestored(TopicPartition partition, String store, long offset, long records) {
-            throw new IllegalStateException("listener");
-        }
-
-        @Override
-        public void onRestoreEnd(TopicPartition partition, String store, long records) {
-            throw new IllegalStateException("listener");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import com.google.common.collect.Maps;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
@@ -27,12 +28,16 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /** A log that holds what a test puts there, offset by offset. Owner: the test's thread. */
 final class FakeLog implements LogClient {
     private final Map<TopicPartition, Partition> partitions = new HashMap<>();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
     private int recordsPerPoll = 3;
+
+    Uuid topicId = new Uuid(1, 1);
+    OptionalLong tombstoneRetentionMs = OptionalLong.empty();
 
     FakeLog recordsPerPoll(int records) {
         recordsPerPoll = records;
@@ -66,6 +71,13 @@ final class FakeLog implements LogClient {
 
         Partition invisible() {
             entries.add(Optional.empty());
+            return this;
+        }
+
+        Partition compactAway(int... offsets) {
+            for (int offset : offsets) {
+                entries.set(offset, Optional.empty());
+            }
             return this;
         }
 
@@ -135,6 +147,21 @@ final class FakeLog implements LogClient {
         @Override
         public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> asked) {
             return offsets(asked, Partition::stableOffset);
+        }
+
+        @Override
+        public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> asked) {
+            return offsets(asked, partition -> (long) partition.entries.size());
+        }
+
+        @Override
+        public Map<String, Uuid> topicIds(Collection<String> topics) {
+            return Maps.toMap(topics, topic -> topicId);
+        }
+
+        @Override
+        public OptionalLong tombstoneRetentionMs(String topic) {
+            return tombstoneRetentionMs;
         }
 
         @Override

@@ -164,13 +164,19 @@ final class RestoreProcessTest {
     }
 
     @Test
-    void openTransactionOfAnother_doesNotHoldUpRestoring() {
-        // given that nothing behind offset 1 is decided
-        log.partition(CHANGELOG).record("a", "1").record("a", "undecided").stableAt(1);
-        try (TaskStores stores = setup.open()) {
-            restore(stores);
-            assertThat(content(stores)).containsEntry("a", "1");
-            assertThat(stores.position(STORE)).isEqualTo(1);
+    void openTransactionOfAnotherProducer_isWaitedForAndNamed() {
+        log.partition(CHANGELOG).record("a", "1").invisible().record("a", "2").stableAt(1);
+        try (TaskStores stores = setup.open();
+                RestoreProcess process = RestoreProcess.start(log, stores, progress)) {
+            assertThat(process.step(Duration.ZERO)).isFalse();
+            assertThat(process.step(Duration.ZERO)).isFalse();
+            assertThat(process.waitingFor().orElseThrow())
+                    .contains("offset 1 of " + CHANGELOG, "ends at 3", "open transaction");
+
+            log.partition(CHANGELOG).stableAt(3);
+
+            assertThat(process.step(Duration.ZERO)).isTrue();
+            assertThat(content(stores)).containsEntry("a", "2");
         }
     }
 
@@ -209,11 +215,17 @@ final class RestoreProcessTest {
         FakeLog shorter = new FakeLog();
         shorter.partition(CHANGELOG).record("a", "1");
         // then
-        try (TaskStores stores = setup.open()) {
-            assertThatThrownBy(() -> RestoreProcess.start(shorter, stores, progress))
+        try (TaskStores stores = setup.open();
+                RestoreProcess process = RestoreProcess.start(shorter, stores, progress)) {
+            assertThatThrownBy(() -> process.step(Duration.ZERO))
                     .isInstanceOf(StoreInvariantException.class)
                     .hasMessageContainingAll(
-                            "store store", "0_1", directory.toString(), "offset 3", "up to 1", "delete")
+                            "store store",
+                            "0_1",
+                            directory.toString(),
+                            "offset 3",
+                            "ends at 1",
+                            "reset the application")
                     .hasMessageContaining(CHANGELOG.toString());
         }
     }

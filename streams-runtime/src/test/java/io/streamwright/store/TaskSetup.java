@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.state.KeyValueBytesStoreSupplier;
 import io.streamwright.state.KeyValueStore;
@@ -31,6 +32,8 @@ final class TaskSetup {
     private FlushLimits flushLimits = FlushLimits.DEFAULT;
     private long memoryMaxBytes = 1 << 20;
     private TestContext context;
+    Clock clock = Clock.system();
+
     /** Date of the record in work. */
     long timestamp = 7;
 
@@ -107,8 +110,8 @@ final class TaskSetup {
     }
 
     TaskStores open() {
-        return TaskStores.open(
-                new TaskStoresOptions(TASK, directory, stores, recordInWork, context, memoryMaxBytes, flushLimits));
+        return TaskStores.open(new TaskStoresOptions(
+                TASK, directory, stores, recordInWork, context, memoryMaxBytes, flushLimits, clock));
     }
 
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The test asks for what it has built.

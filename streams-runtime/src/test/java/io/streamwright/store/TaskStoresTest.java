@@ -186,7 +186,7 @@ final class TaskStoresTest {
             stores.seal();
             assertThatThrownBy(() -> stores.commit(Map.of(CHANGELOG, 3L)))
                     .isInstanceOf(StoreInvariantException.class)
-                    .hasMessageContainingAll("offset 5", "back to 3", "delete the directory");
+                    .hasMessageContainingAll("offset 5", "back to 3", "Restart the application");
         }
     }
 
@@ -309,7 +309,11 @@ final class TaskStoresTest {
                         true));
         assertThatThrownBy(renamed::open)
                 .isInstanceOf(StoreInvariantException.class)
-                .hasMessageContainingAll("app-store-changelog-1", "renamed-store-changelog-1", directory.toString());
+                .hasMessageContainingAll(
+                        "app-store-changelog-1",
+                        "renamed-store-changelog-1",
+                        directory.toString(),
+                        "would lose the entries");
     }
 
     @Test

@@ -104,12 +104,15 @@ abstract class TransactionFixture {
         arrived.forEach(event -> event.deliver(nowMs));
     }
 
-    /** No store asks for it. */
+    /** Without stores, only the application id is needed. */
     private static StateStoreContext noContext() {
         return (StateStoreContext) Proxy.newProxyInstance(
                 TransactionFixture.class.getClassLoader(),
                 new Class<?>[] {StateStoreContext.class},
                 (proxy, method, arguments) -> {
+                    if (method.getName().equals("applicationId")) {
+                        return "app";
+                    }
                     throw new UnsupportedOperationException(method.getName());
                 });
     }

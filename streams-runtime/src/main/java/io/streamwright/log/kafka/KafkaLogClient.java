@@ -30,7 +30,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -128,8 +127,7 @@ final class KafkaLogClient implements LogClient {
         KafkaReader[] opened = new KafkaReader[1];
         KafkaReader reader = new KafkaReader(
                 make("a consumer", () -> new KafkaConsumer<byte[], byte[]>(config)),
-                String.valueOf(config.get(ConsumerConfig.CLIENT_ID_CONFIG)),
-                Rights.of(config),
+                config,
                 topics,
                 clock,
                 () -> readers.remove(opened[0]));

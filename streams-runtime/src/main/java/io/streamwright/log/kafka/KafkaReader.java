@@ -21,6 +21,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ final class KafkaReader implements LogReader {
     private final Consumer<byte[], byte[]> consumer;
     private final String clientId;
     private final Rights rights;
+    private final boolean intercepted;
     private final DeletedTopics deletedTopics;
     private final Runnable onClose;
     /** For when the consumer has no partitions: it then refuses to wait for anything. */
@@ -64,20 +67,19 @@ final class KafkaReader implements LogReader {
      * Makes a reader without partitions.
      *
      * @param consumer read-committed, without a group and without a reset policy; becomes the reader's own
-     * @param clientId the consumer's name
-     * @param rights of the consumer
+     * @param config the consumer's settings
      * @param onClose called when it is closed
      */
     KafkaReader(
             Consumer<byte[], byte[]> consumer,
-            String clientId,
-            Rights rights,
+            Map<String, Object> config,
             KafkaTopics topics,
             Clock clock,
             Runnable onClose) {
         this.consumer = consumer;
-        this.clientId = clientId;
-        this.rights = rights;
+        this.clientId = String.valueOf(config.get(ConsumerConfig.CLIENT_ID_CONFIG));
+        this.rights = Rights.of(config);
+        this.intercepted = config.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
         this.deletedTopics = new DeletedTopics(topics.admin(), clock);
         this.onClose = onClose;
     }
@@ -207,8 +209,29 @@ final class KafkaReader implements LogReader {
         }
         if (fetched.isEmpty()) {
             deletedTopics.check(positions.keySet());
+            return intercepted ? skippedOffsets() : fetched;
         }
         return fetched;
+    }
+
+    /** Asks for the positions that an interceptor left out, without which no reader would get past a final marker. */
+    private List<FetchedRecords> skippedOffsets() {
+        List<FetchedRecords> skipped = new ArrayList<>();
+        try {
+            for (Map.Entry<TopicPartition, Long> known : positions.entrySet()) {
+                long position = consumer.position(known.getKey(), Duration.ZERO);
+                if (position > known.getValue()) {
+                    skipped.add(new FetchedRecords(known.getKey(), List.of(), position));
+                }
+            }
+        } catch (TimeoutException | WakeupException beingValidated) {
+            return List.of(); // the next poll asks again
+        }
+        for (FetchedRecords moved : skipped) {
+            positions.put(moved.partition(), moved.nextOffset());
+            noteStableEnd(moved.partition(), moved.nextOffset());
+        }
+        return skipped;
     }
 
     private void requirePositions() {

@@ -1,5 +1,5 @@
 /**
- * How a loop reads the log: which partitions are paused, and what is done about reads that fail.
+ * What the loops that read the log share: the run loop, paused partitions and retries.
  *
  * <p>Run by the loop that reads. May use {@code task.input}, {@code transaction} and {@code log}.
  */

@@ -3,6 +3,7 @@ package io.streamwright.runtime.standby;
 import io.streamwright.processor.StandbyUpdateListener;
 import io.streamwright.processor.StandbyUpdateListener.SuspendReason;
 import io.streamwright.processor.TaskId;
+import io.streamwright.store.changelog.ListenerFailedException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -40,17 +41,8 @@ public final class StandbyReports {
         tell(told -> told.onUpdateSuspended(changelog, store, last.lastOffset(), last.endOffset(), reason));
     }
 
-    /** A listener that fails is the program's affair; following goes on. */
     private void tell(Consumer<StandbyUpdateListener> call) {
-        StandbyUpdateListener told = listener;
-        if (told == null) {
-            return;
-        }
-        try {
-            call.accept(told);
-        } catch (RuntimeException e) {
-            LOG.error("the standby update listener failed; following goes on", e);
-        }
+        ListenerFailedException.guard(listener, call);
     }
 
     /**

@@ -2,13 +2,12 @@ package io.streamwright.runtime.standby;
 
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.transaction.ErrorRules;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The application, as the loop that follows changelogs sees it. Immutable.
@@ -19,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param reports follows the following
  * @param onOpen takes what a task shows, for queries
  * @param onCaughtUp called when a task that lacked too much to be run here lacks it no longer
- * @param triesAgain told of each failure; returns whether the loop is to try again, else the application ends
- * @param onEnd called when the loop has ended, with what it failed of
+ * @param supervisor decides about failures, and learns of the end of the loop
  */
 public record StandbySupport(
         Settings settings,
@@ -29,8 +27,7 @@ public record StandbySupport(
         StandbyReports reports,
         Consumer<TaskView> onOpen,
         Runnable onCaughtUp,
-        Predicate<RuntimeException> triesAgain,
-        Consumer<@Nullable RuntimeException> onEnd) {
+        RunLoop.Supervisor supervisor) {
 
     /**
      * How the loop works. Immutable.

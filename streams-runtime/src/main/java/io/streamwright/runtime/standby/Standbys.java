@@ -60,8 +60,8 @@ public final class Standbys {
     private StandbyLoop made() {
         try {
             return new StandbyLoop(name, log, support);
-        } catch (RuntimeException e) {
-            support.onEnd().accept(null); // else the application would wait for it when it ends
+        } catch (Throwable e) {
+            support.supervisor().ended(name, null); // else the application would wait for it when it ends
             throw e;
         }
     }

@@ -8,8 +8,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Says up to where stores are to be brought by their changelogs: to the read-committed end. A source topic that serves as a changelog is
- * read up to the offset that the application has committed there, as the records behind it are still to be processed.
+ * Looks up the offsets from which an assignor computes the lag of stores: the last stable offset of a changelog, and the
+ * committed offset of a source topic that serves as one.
  *
  * <p>Thread-safe: holds nothing.
  */

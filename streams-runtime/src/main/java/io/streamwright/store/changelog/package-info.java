@@ -1,7 +1,7 @@
 /**
- * Where changelogs end for whoever restores from them or follows them, and who hears of it.
+ * Brings active, standby and global stores up to their changelogs.
  *
- * <p>May use {@code log}; knows no store.
+ * <p>Run by the thread that owns the stores. May use {@code log}, {@code loop}, {@code store.committed} and {@code store.view}.
  */
 @NullMarked
 package io.streamwright.store.changelog;

@@ -1,6 +1,7 @@
 package io.streamwright.store.committed;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -15,6 +16,11 @@ public interface CommittedStorage extends AutoCloseable {
 
     /** Returns the position that the store was last written with; empty if it was never written. */
     OptionalLong position(String name);
+
+    /** Returns the checkpoint that a store had when the storage was opened; empty if nothing of it was found. */
+    default Optional<Checkpoint> initialCheckpoint(String name) {
+        return Optional.empty();
+    }
 
     /** Writes all updates, entries and positions, or none of them. */
     void write(List<StoreUpdate> updates);

@@ -9,5 +9,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param name name of the store
  * @param valueLayout how its values are laid out in bytes
  * @param changelog where it is restored from; empty if logging is off
+ * @param hasOwnChangelog whether the store writes that changelog, rather than using a source topic
  */
-public record StoreLayout(String name, ValueLayout valueLayout, Optional<TopicPartition> changelog) {}
+public record StoreLayout(
+        String name, ValueLayout valueLayout, Optional<TopicPartition> changelog, boolean hasOwnChangelog) {}

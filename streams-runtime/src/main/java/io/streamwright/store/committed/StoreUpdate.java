@@ -12,15 +12,30 @@ import org.jspecify.annotations.Nullable;
  *     without a changelog
  * @param dropped what is deleted before the changes; empty if nothing is
  * @param changes keys with their new values
+ * @param checkpoint replaces the stored one; null keeps it
  */
-public record StoreUpdate(String store, long position, Optional<KeyRange> dropped, Changes changes) {
+public record StoreUpdate(
+        String store,
+        long position,
+        Optional<KeyRange> dropped,
+        Changes changes,
+        @Nullable Checkpoint checkpoint) {
 
     /** The position of a store without a changelog. */
     public static final long NO_POSITION = -1;
 
+    /** An update that keeps the checkpoint. */
+    public StoreUpdate(String store, long position, Optional<KeyRange> dropped, Changes changes) {
+        this(store, position, dropped, changes, null);
+    }
+
     /** An update that drops no range. */
     public StoreUpdate(String store, long position, Changes changes) {
         this(store, position, Optional.empty(), changes);
+    }
+
+    public StoreUpdate with(@Nullable Checkpoint next) {
+        return new StoreUpdate(store, position, dropped, changes, next);
     }
 
     /** Changed keys, in an order in which a later change of a key wins. */

@@ -2,6 +2,7 @@ package io.streamwright.store.memory;
 
 import com.google.common.collect.Lists;
 import io.streamwright.store.committed.BytesIterator;
+import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
@@ -43,6 +44,7 @@ final class ResidentEntries {
     private byte @Nullable [] completeFrom;
 
     private OptionalLong position;
+    private @Nullable Checkpoint checkpoint;
     private boolean isDirty;
     /** The range that the next batch deletes before it writes the dirty entries. */
     private @Nullable KeyRange dropped;
@@ -99,6 +101,7 @@ final class ResidentEntries {
             }
         }
         position = OptionalLong.of(update.position());
+        checkpoint = update.checkpoint() == null ? checkpoint : update.checkpoint();
         isDirty = true;
         if (table.arena().bytes() > Math.max(MIN_COMPACTED_BYTES, 2 * table.liveBytes())) {
             compact(List.of(KeyRange.ALL));
@@ -122,11 +125,12 @@ final class ResidentEntries {
     /** Returns the unwritten commits as one update, which is sorted on the thread that writes it. */
     StoreUpdate copyDirty() {
         EntryArena dirty = table.copyDirty();
-        return new StoreUpdate(name, position.orElseThrow(), Optional.ofNullable(dropped), receiver -> {
+        StoreUpdate.Changes changes = receiver -> {
             for (int address : KeySort.sorted(dirty)) {
                 receiver.accept(Bytes.wrap(dirty.key(address)), dirty.value(address));
             }
-        });
+        };
+        return new StoreUpdate(name, position.orElseThrow(), Optional.ofNullable(dropped), changes, checkpoint);
     }
 
     void markClean() {

@@ -3,6 +3,7 @@ package io.streamwright.store.memory;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.processor.TaskId;
+import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.FlushLimits;
@@ -91,6 +92,11 @@ public final class TieredStorage implements CommittedStorage {
     @Override
     public OptionalLong position(String name) {
         return named(name).position();
+    }
+
+    @Override
+    public Optional<Checkpoint> initialCheckpoint(String name) {
+        return disk.initialCheckpoint(name);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.streamwright.store.rocksdb;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.BytesIterator;
+import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.FlushLimits;
@@ -10,13 +11,18 @@ import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreLayout;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.expiry.RowTime;
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
@@ -48,6 +54,7 @@ final class RocksDbStorage implements CommittedStorage {
     private final Map<String, StoreLayout> layouts = new HashMap<>();
     private final Map<String, RocksDbStore> stores = new HashMap<>();
     private final Map<String, Long> positions = new HashMap<>();
+    private final Map<String, Checkpoint> initialCheckpoints = new HashMap<>();
     /** Batches are sorted, so each insertion starts its search at the previous one. */
     private final WriteOptions withoutLog =
             new WriteOptions().setDisableWAL(true).setMemtableInsertHintPerBatch(true);
@@ -70,14 +77,14 @@ final class RocksDbStorage implements CommittedStorage {
         } catch (RocksDBException e) {
             throw new ProcessorStateException(
                     "cannot open the state of task " + taskId + " in " + directory + ": " + e.getMessage()
-                            + "; if files are damaged, delete the directory: the stores are then restored from their "
-                            + "changelogs",
+                            + "; if its files are damaged, " + rebuildAdvice(taskId, stores),
                     e);
         }
         RocksDbStorage storage = new RocksDbStorage(lock, families);
+        stores.forEach(store -> storage.layouts.put(store.name(), store));
         try {
             stores.forEach(store -> storage.add(taskId, store));
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             storage.release();
             throw e;
         }
@@ -87,24 +94,31 @@ final class RocksDbStorage implements CommittedStorage {
     private void add(TaskId taskId, StoreLayout layout) {
         String name = layout.name();
         RocksDbStore store = new RocksDbStore(name, families.database(), families.store(name));
-        layouts.put(name, layout);
         stores.put(name, store);
-        StorePosition found = read(store, name);
-        if (found != null) {
-            check(taskId, layout, found);
-            positions.put(name, found.position());
-            if (found.valueLayout() != layout.valueLayout()) {
-                restoreAnew(taskId, layout, found);
+        byte[] position = read(store, bytesOf(name));
+        if (position == null) {
+            if (!store.isEmpty()) {
+                throw refusal(
+                        taskId, name, "holds entries but no position; " + rebuildAdvice(taskId, layouts.values()));
             }
-        } else if (!store.isEmpty()) {
-            throw broken(taskId, name, "holds entries but no position");
+            return;
+        }
+        StorePosition found = StorePosition.fromBytes(position);
+        byte[] checkpoint = read(store, CheckpointFormat.key(name));
+        positions.put(name, found.position());
+        initialCheckpoints.put(
+                name,
+                checkpoint == null ? estimateCheckpoint(layout, found) : CheckpointFormat.decode(name, checkpoint));
+        if (layout.changelog().isPresent() && !StorePosition.changelogOf(layout).equals(found.changelog())) {
+            changeChangelog(taskId, layout, found);
+        } else if (found.valueLayout() != layout.valueLayout()) {
+            changeValueLayout(taskId, layout, found);
         }
     }
 
-    private @Nullable StorePosition read(RocksDbStore store, String name) {
+    private byte @Nullable [] read(RocksDbStore store, byte[] key) {
         try {
-            byte[] bytes = families.database().get(families.positions(), bytesOf(name));
-            return bytes == null ? null : StorePosition.fromBytes(bytes);
+            return families.database().get(families.positions(), key);
         } catch (RocksDBException e) {
             throw store.failed("read the position", e);
         }
@@ -114,42 +128,73 @@ final class RocksDbStorage implements CommittedStorage {
         return name.getBytes(StandardCharsets.UTF_8);
     }
 
-    private void check(TaskId taskId, StoreLayout layout, StorePosition found) {
-        String changelog = StorePosition.changelogOf(layout);
-        if (!changelog.isEmpty() && !changelog.equals(found.changelog())) {
-            String before = found.changelog().isEmpty() ? "no changelog" : "changelog " + found.changelog();
-            throw broken(taskId, layout.name(), "was written with " + before + ", the program asks for " + changelog);
-        }
+    /** State that was written without a checkpoint counts as being as old as its newest file. */
+    private Checkpoint estimateCheckpoint(StoreLayout layout, StorePosition found) {
+        long writtenAtMs = families.database().getLiveFilesMetaData().stream()
+                .mapToLong(file -> new File(file.path(), file.fileName()).lastModified())
+                .max()
+                .orElse(0);
+        int commitMarker = layout.hasOwnChangelog() ? 1 : 0;
+        return new Checkpoint(Uuid.ZERO_UUID, writtenAtMs, found.position() + commitMarker);
     }
 
-    /** Empties a store whose program asks for headers now, or for none any more: its changelog is the same with and without. */
-    private void restoreAnew(TaskId taskId, StoreLayout layout, StorePosition found) {
-        String other =
-                "holds values laid out as " + found.valueLayout() + ", the program asks for " + layout.valueLayout();
-        if (!found.valueLayout().hasHeaders() && !layout.valueLayout().hasHeaders()) {
-            throw broken(taskId, layout.name(), other);
+    /** A source topic has all rows of its table, whereas a new changelog has none of them. */
+    private void changeChangelog(TaskId taskId, StoreLayout layout, StorePosition found) {
+        String change =
+                "was written with " + (found.changelog().isEmpty() ? "no changelog" : "changelog " + found.changelog())
+                        + ", but the topology gives it " + StorePosition.changelogOf(layout);
+        if (layout.hasOwnChangelog()) {
+            throw refusal(
+                    taskId,
+                    layout.name(),
+                    change + ", which does not have its entries. Deploy the previous"
+                            + " topology and settings, or reset the application together with its input topics."
+                            + " Deleting only the local state would lose the entries");
         }
-        if (layout.changelog().isEmpty()) {
-            throw new StoreInvariantException("store " + layout.name() + " of task " + taskId + " in "
-                    + families.database().getName() + " " + other + ", and has no changelog to be restored from;"
-                    + " keep it as it was, or delete that directory and lose what the store holds");
+        rebuild(taskId, layout, change);
+    }
+
+    /** A changelog is the same with and without headers in the store. */
+    private void changeValueLayout(TaskId taskId, StoreLayout layout, StorePosition found) {
+        String change = "holds values laid out as " + found.valueLayout() + ", but the topology asks for "
+                + layout.valueLayout();
+        if (layout.changelog().isEmpty()
+                || (!found.valueLayout().hasHeaders() && !layout.valueLayout().hasHeaders())) {
+            throw refusal(
+                    taskId,
+                    layout.name(),
+                    change + "; deploy the previous topology, or " + rebuildAdvice(taskId, layouts.values()));
         }
-        LOG.info(
-                "task={} store={} values={} before={}: the store is emptied and restored from its changelog {}",
-                taskId,
-                layout.name(),
-                layout.valueLayout(),
-                found.valueLayout(),
-                found.changelog());
+        rebuild(taskId, layout, change);
+    }
+
+    private void rebuild(TaskId taskId, StoreLayout layout, String reason) {
+        LOG.info("store {} of task {} is rebuilt from its changelog: it {}", layout.name(), taskId, reason);
         reset(layout.name());
     }
 
-    private StoreInvariantException broken(TaskId taskId, String store, String what) {
+    private StoreInvariantException refusal(TaskId taskId, String store, String problem) {
         return new StoreInvariantException("store " + store + " of task " + taskId + " in "
-                + families.database().getName() + " " + what
-                + "; stop the application, delete that directory and start "
-                + "again to restore the task's stores from their changelogs, or take a state.dir that belongs to this "
-                + "application");
+                + families.database().getName() + " " + problem);
+    }
+
+    /** The stores of a task share the directory, so deleting it is safe only if all of them can be restored. */
+    private static String rebuildAdvice(TaskId taskId, Collection<StoreLayout> stores) {
+        List<String> unlogged = stores.stream()
+                .filter(store -> store.changelog().isEmpty() && !RowTime.isIndex(store.name()))
+                .map(StoreLayout::name)
+                .sorted()
+                .toList();
+        boolean isGlobal = taskId.subtopology() < 0;
+        return isGlobal || unlogged.isEmpty()
+                ? "stop the application and delete that directory: its stores are then restored from the log"
+                : "reset the application together with its input topics. Deleting only the directory would lose stores "
+                        + unlogged + ", which have no changelog";
+    }
+
+    @Override
+    public Optional<Checkpoint> initialCheckpoint(String name) {
+        return Optional.ofNullable(initialCheckpoints.get(name));
     }
 
     @Override
@@ -177,6 +222,12 @@ final class RocksDbStorage implements CommittedStorage {
                 }
                 update.changes().forEach((key, value) -> add(batch, store, key, value));
                 putPosition(batch, update.store(), update.position());
+                if (update.checkpoint() != null) {
+                    batch.put(
+                            families.positions(),
+                            CheckpointFormat.key(update.store()),
+                            CheckpointFormat.encode(update.checkpoint()));
+                }
             }
             families.database().write(withoutLog, batch);
         } catch (RocksDBException e) {

@@ -42,13 +42,19 @@ public final class KafkaBroker implements AutoCloseable {
     private final int port;
     private final int controllerPort;
     private final String otherListener;
-    private final String clusterId = Uuid.randomUuid().toString();
+    private final String clusterId;
     private final Map<String, String> settings;
     private Process process;
 
     private KafkaBroker(
-            Path directory, int port, int controllerPort, String otherListener, Map<String, String> settings) {
+            Path directory,
+            String clusterId,
+            int port,
+            int controllerPort,
+            String otherListener,
+            Map<String, String> settings) {
         this.directory = directory;
+        this.clusterId = clusterId;
         this.port = port;
         this.controllerPort = controllerPort;
         this.otherListener = otherListener;
@@ -80,9 +86,24 @@ public final class KafkaBroker implements AutoCloseable {
      * @param listener its name and address; empty for none
      */
     static KafkaBroker start(Map<String, String> settings, String listener) {
+        return start(Uuid.randomUuid().toString(), FreePorts.next(), FreePorts.next(), listener, settings);
+    }
+
+    /** Starts another broker of this cluster, without a controller. The caller closes it. */
+    public KafkaBroker startPeer(int nodeId, Map<String, String> peerSettings) {
+        int peerPort = FreePorts.next();
+        Map<String, String> all = new HashMap<>(peerSettings);
+        all.put("process.roles", "broker");
+        all.put("node.id", Integer.toString(nodeId));
+        all.put("listeners", "PLAINTEXT://127.0.0.1:" + peerPort);
+        return start(clusterId, peerPort, controllerPort, "", all);
+    }
+
+    private static KafkaBroker start(
+            String clusterId, int port, int controllerPort, String listener, Map<String, String> settings) {
         try {
             Path directory = Files.createTempDirectory("streamwright-broker-");
-            KafkaBroker broker = new KafkaBroker(directory, FreePorts.next(), FreePorts.next(), listener, settings);
+            KafkaBroker broker = new KafkaBroker(directory, clusterId, port, controllerPort, listener, settings);
             broker.start();
             return broker;
         } catch (IOException failure) {
@@ -152,6 +173,7 @@ public final class KafkaBroker implements AutoCloseable {
         all.put("broker.heartbeat.interval.ms", "300");
         all.put("group.initial.rebalance.delay.ms", "0");
         all.put("group.min.session.timeout.ms", "500");
+        all.put("log.cleaner.backoff.ms", "500");
         all.put("log.cleaner.dedupe.buffer.size", "4194304");
         all.put("log.index.size.max.bytes", "1048576");
         // Records of tests are dated anywhere: a segment ends, and is deleted, by its records' dates.

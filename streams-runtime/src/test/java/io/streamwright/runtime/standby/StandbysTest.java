@@ -10,6 +10,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
@@ -60,9 +61,25 @@ final class StandbysTest {
                         new StandbyReports(),
                         view -> {},
                         () -> {},
-                        failure -> true,
-                        ended::complete),
+                        new Retrying()),
                 name -> true);
+    }
+
+    private final class Retrying implements RunLoop.Supervisor {
+        @Override
+        public boolean retries(RuntimeException failure) {
+            return true;
+        }
+
+        @Override
+        public void failed(RuntimeException failure) {
+            ended.completeExceptionally(failure);
+        }
+
+        @Override
+        public void ended(String loop, @Nullable RuntimeException failure) {
+            ended.complete(failure);
+        }
     }
 
     @Test

@@ -1,0 +1,134 @@
+package io.streamwright.runtime.reading;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.streamwright.errors.ErrorCategory;
+import io.streamwright.errors.StreamsException;
+import io.streamwright.errors.TransactionApi;
+import io.streamwright.store.committed.StoreInvariantException;
+import io.streamwright.transaction.ErrorRules;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Retries the failed steps of the standby and the global loop. Errors of the log are retried as {@link ReadFailures}
+ * allows, and everything else if the uncaught exception handler says so.
+ *
+ * <p>Owner: the loop. Any thread may call {@link #wakeup}.
+ */
+public final class FollowerRetries {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerRetries.class);
+    private static final long STOPPED = Long.MAX_VALUE;
+
+    private final Supplier<String> subject;
+    private final ErrorRules errors;
+    private final RunLoop.Supervisor supervisor;
+    private final ReadFailures readFailures;
+    private final Semaphore wakeups = new Semaphore(0);
+    private long notBeforeMs = Long.MIN_VALUE;
+    private boolean justFailed;
+
+    /**
+     * Starts without a backoff.
+     *
+     * @param subject names the topics in messages
+     */
+    public FollowerRetries(Supplier<String> subject, ErrorRules errors, RunLoop.Supervisor supervisor) {
+        this.subject = subject;
+        this.errors = errors;
+        this.supervisor = supervisor;
+        this.readFailures = new ReadFailures(errors);
+    }
+
+    /** Runs a step, or waits for up to {@code maxWaitMs} during a backoff. Returns whether the step worked or failed. */
+    public boolean attempt(BooleanSupplier step, long nowMs, long maxWaitMs) {
+        if (nowMs < notBeforeMs) {
+            long waitMs = Math.min(nowMs + maxWaitMs, notBeforeMs) - nowMs;
+            if (Uninterruptibles.tryAcquireUninterruptibly(wakeups, waitMs, TimeUnit.MILLISECONDS)) {
+                wakeups.drainPermits();
+            }
+            return false;
+        }
+        try {
+            boolean worked = step.getAsBoolean();
+            // The poll that follows a failure returns before the log has responded, so it proves nothing.
+            if (!justFailed) {
+                readFailures.succeeded();
+            }
+            justFailed = false;
+            return worked;
+        } catch (Throwable e) {
+            failed(e, nowMs);
+            return true;
+        }
+    }
+
+    /** Starts a backoff, or stops all further steps. */
+    public void failed(Throwable error, long nowMs) {
+        justFailed = true;
+        if (isStopped()) {
+            LOG.warn("following {} failed again during the shutdown", subject.get(), error);
+        } else if (error instanceof InterruptException) {
+            LOG.debug("reading {} was interrupted", subject.get(), error); // the run loop clears and reports it
+        } else if (error instanceof StoreInvariantException invariant) {
+            notBeforeMs = STOPPED;
+            supervisor.failed(invariant);
+        } else if (error instanceof StreamsException own) {
+            askHandler(own, nowMs);
+        } else if (error instanceof KafkaException ofLog) {
+            cannotRead(ofLog, nowMs);
+        } else {
+            askHandler(new StreamsException("following " + subject.get() + " failed: " + error, error), nowMs);
+        }
+    }
+
+    private void cannotRead(KafkaException cause, long nowMs) {
+        OptionalLong again = readFailures.readAgainAtMs(cause, nowMs);
+        if (again.isPresent()) {
+            notBeforeMs = again.getAsLong();
+            LOG.warn("{} are read again in {} ms: {}", subject.get(), notBeforeMs - nowMs, cause.toString());
+            return;
+        }
+        ErrorCategory category = errors.classifier().classify(cause, TransactionApi.TRANSACTION);
+        askHandler(
+                new StreamsException(
+                        subject.get() + " cannot be read, category=" + category + ": " + cause.getMessage(), cause),
+                nowMs);
+    }
+
+    private void askHandler(StreamsException failure, long nowMs) {
+        notBeforeMs = STOPPED;
+        if (supervisor.retries(failure)) {
+            LOG.warn("{} are read again in {} ms", subject.get(), errors.retryBackoffMs(), failure);
+            resume(nowMs + errors.retryBackoffMs());
+        }
+    }
+
+    /** Returns whether a failure was not to be retried. */
+    public boolean isStopped() {
+        return notBeforeMs == STOPPED;
+    }
+
+    /** Lets a stopped loop continue, not before the given time. */
+    public void resume(long atMs) {
+        if (isStopped()) {
+            notBeforeMs = atMs;
+        }
+    }
+
+    /** Returns the end of the backoff; a time in the past if there is none. */
+    public long waitsUntilMs() {
+        return isStopped() ? Long.MIN_VALUE : notBeforeMs;
+    }
+
+    /** Ends the current or next wait. */
+    public void wakeup() {
+        wakeups.release();
+    }
+}

@@ -1,0 +1,86 @@
+package io.streamwright.store;
+
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.store.changelog.Divergence;
+import io.streamwright.store.changelog.Replica;
+import io.streamwright.store.committed.Checkpoint;
+import io.streamwright.store.committed.StoreInvariantException;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+
+/** A logged store of an active or standby task, as a follower sees it. */
+public final class TaskReplica implements Replica {
+    private final TaskStores stores;
+    private final OpenStore store;
+
+    private TaskReplica(TaskStores stores, String name) {
+        this.stores = stores;
+        this.store = stores.named(name);
+    }
+
+    /** Returns the stores that have a changelog. */
+    public static List<Replica> allOf(TaskStores stores) {
+        return stores.logged().stream()
+                .<Replica>map(store -> new TaskReplica(stores, store.name()))
+                .toList();
+    }
+
+    @Override
+    public String name() {
+        return store.name();
+    }
+
+    @Override
+    public List<TopicPartition> partitions() {
+        return List.of(store.definition().changelog().orElseThrow());
+    }
+
+    @Override
+    public boolean endsAtCommittedOffset() {
+        return !store.definition().writesChangelog();
+    }
+
+    @Override
+    public long position(TopicPartition partition) {
+        return store.position();
+    }
+
+    @Override
+    public Optional<Checkpoint> checkpoint() {
+        return stores.checkpoint(name());
+    }
+
+    @Override
+    public void checkpoint(Checkpoint checkpoint) {
+        stores.checkpoint(name(), checkpoint);
+    }
+
+    @Override
+    public void apply(FetchedRecords fetched) {
+        stores.restore(name(), fetched.records(), fetched.nextOffset());
+    }
+
+    /** Keeps a store that may be the last copy of committed changes. */
+    @Override
+    public void clear(Divergence divergence) {
+        if (divergence.kind() == Divergence.Kind.TRUNCATED) {
+            throw refusal(
+                    divergence,
+                    "The log has lost committed records or is another one. Connect to the log that"
+                            + " has them, or reset the application together with its input topics. Call cleanUp() alone only if"
+                            + " the committed offsets went back too, after a reset or with a backup of the whole log");
+        }
+        if (divergence.kind() == Divergence.Kind.REPLACED && store.checkpoints().isVerified()) {
+            throw refusal(
+                    divergence, "That happened while the application ran. Reset it together with its input topics");
+        }
+        stores.reset(name());
+    }
+
+    private StoreInvariantException refusal(Divergence divergence, String remedy) {
+        TaskStoresOptions options = stores.options();
+        return new StoreInvariantException("store " + name() + " of task " + options.taskId() + " in "
+                + options.directory() + " cannot continue: " + divergence.reason() + ". " + remedy);
+    }
+}

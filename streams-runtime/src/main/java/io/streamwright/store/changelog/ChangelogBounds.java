@@ -1,0 +1,74 @@
+package io.streamwright.store.changelog;
+
+import io.streamwright.log.LogTopics;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * What the log held of some changelogs at one time.
+ *
+ * @param timeMs the wall-clock time before the first request
+ * @param committed the application's offsets in the changelogs that are source topics; 0 where it has none
+ */
+record ChangelogBounds(
+        long timeMs,
+        Map<String, Uuid> topicIds,
+        Map<TopicPartition, Long> startOffsets,
+        Map<TopicPartition, Long> highWatermarks,
+        Map<TopicPartition, Long> committed) {
+
+    /** Asks the log, which may block. Uses only the immutable parts of the replicas, so any thread may call it. */
+    static ChangelogBounds lookUp(LogTopics topics, String groupId, List<Replica> replicas, long timeMs) {
+        List<TopicPartition> partitions = replicas.stream()
+                .flatMap(replica -> replica.partitions().stream())
+                .toList();
+        Map<TopicPartition, Long> committed = committedOffsets(topics, groupId, replicas);
+        return new ChangelogBounds(
+                timeMs,
+                topics.topicIds(partitions.stream()
+                        .map(TopicPartition::topic)
+                        .distinct()
+                        .toList()),
+                topics.startOffsets(partitions),
+                topics.endOffsets(partitions),
+                committed);
+    }
+
+    static Map<TopicPartition, Long> committedOffsets(LogTopics topics, String groupId, List<Replica> replicas) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        replicas.stream()
+                .filter(Replica::endsAtCommittedOffset)
+                .forEach(replica -> replica.partitions().forEach(source -> offsets.put(source, 0L)));
+        if (!offsets.isEmpty()) {
+            topics.committedOffsets(groupId, Set.copyOf(offsets.keySet()))
+                    .forEach((source, offset) -> offsets.put(source, offset.offset()));
+        }
+        return offsets;
+    }
+
+    Uuid topicId(String topic) {
+        return topicIds.getOrDefault(topic, Uuid.ZERO_UUID);
+    }
+
+    long startOffset(TopicPartition partition) {
+        return Math.min(offset(startOffsets, partition), endOffset(partition));
+    }
+
+    /** Returns the offset at which a store is complete. */
+    long endOffset(TopicPartition partition) {
+        return Math.min(highWatermark(partition), committed.getOrDefault(partition, Long.MAX_VALUE));
+    }
+
+    long highWatermark(TopicPartition partition) {
+        return offset(highWatermarks, partition);
+    }
+
+    private static long offset(Map<TopicPartition, Long> offsets, TopicPartition partition) {
+        return Objects.requireNonNull(offsets.get(partition), () -> "the log returned no offset of " + partition);
+    }
+}

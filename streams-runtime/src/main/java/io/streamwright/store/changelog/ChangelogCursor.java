@@ -1,0 +1,91 @@
+package io.streamwright.store.changelog;
+
+import com.google.common.collect.Lists;
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.LogRecord;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** A follower's progress in one changelog partition. Owner: the follower; listeners only read it. */
+public final class ChangelogCursor {
+    private final Replica replica;
+    private final TopicPartition partition;
+    private long endOffset;
+    /** Fetched records that are not in the store yet. */
+    private @Nullable FetchedRecords pending;
+
+    ChangelogCursor(Replica replica, TopicPartition partition) {
+        this.replica = replica;
+        this.partition = partition;
+    }
+
+    /** Returns the store's name. */
+    public String store() {
+        return replica.name();
+    }
+
+    public TopicPartition partition() {
+        return partition;
+    }
+
+    /** Returns the next offset that is not in the store. */
+    public long position() {
+        return replica.position(partition);
+    }
+
+    /** Returns the latest known offset at which the store is complete. */
+    public long endOffset() {
+        return endOffset;
+    }
+
+    public boolean isAtEnd() {
+        return position() >= endOffset;
+    }
+
+    Replica replica() {
+        return replica;
+    }
+
+    void restart(long end) {
+        endOffset = end;
+        pending = null;
+    }
+
+    void raiseEnd(long end) {
+        endOffset = Math.max(endOffset, end);
+    }
+
+    /** Queues the fetched records that lie before the end offset. */
+    void offer(FetchedRecords fetched) {
+        List<LogRecord> records = fetched.records();
+        long nextOffset = Math.min(fetched.nextOffset(), endOffset);
+        if (nextOffset > position()) {
+            pending = new FetchedRecords(partition, records.subList(0, countBefore(records, nextOffset)), nextOffset);
+        }
+    }
+
+    boolean hasPending() {
+        return pending != null;
+    }
+
+    /** Offers the queued records to the store, and returns how many it took. */
+    int applyPending() {
+        FetchedRecords batch = Objects.requireNonNull(pending);
+        replica.apply(batch);
+        long position = position();
+        List<LogRecord> records = batch.records();
+        int applied = countBefore(records, position);
+        pending = position >= batch.nextOffset()
+                ? null
+                : new FetchedRecords(partition, records.subList(applied, records.size()), batch.nextOffset());
+        return applied;
+    }
+
+    private static int countBefore(List<LogRecord> records, long offset) {
+        int index = Collections.binarySearch(Lists.transform(records, LogRecord::offset), offset);
+        return index >= 0 ? index : -index - 1;
+    }
+}

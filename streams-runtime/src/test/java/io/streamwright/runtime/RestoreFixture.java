@@ -1,0 +1,126 @@
+package io.streamwright.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.StoreQueryParameters;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.log.Logs;
+import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.state.QueryableStoreTypes;
+import io.streamwright.state.ReadOnlyKeyValueStore;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs an application with a unique id on state directories that a test names. */
+abstract class RestoreFixture {
+    static final String STORE = "rows";
+
+    final String id = "restore-" + UUID.randomUUID();
+    final String input = id + "-in";
+    final TopicPartition changelog = new TopicPartition(id + "-" + STORE + "-changelog", 0);
+
+    @TempDir
+    Path directory;
+
+    AppHarness harness;
+
+    /** Replaces the log, and creates the input topic. */
+    void connect(String address) {
+        closeLog();
+        harness = new AppHarness(directory, Logs.installed(), address);
+        harness.createTopic(input, 1);
+    }
+
+    void connect(LogKind log) {
+        connect(log == LogKind.KAFKA ? KafkaBroker.shared().address() : "embedded:" + directory.resolve("log"));
+    }
+
+    @AfterEach
+    void closeLog() {
+        if (harness != null) {
+            harness.close();
+            harness = null;
+        }
+    }
+
+    Admin admin() {
+        return Admin.create(Map.<String, Object>of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, harness.address()));
+    }
+
+    Topology sum() {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.<String, String>stream(input)
+                .groupByKey()
+                .reduce(
+                        (sum, next) -> Long.toString(Long.parseLong(sum) + Long.parseLong(next)),
+                        Materialized.as(STORE));
+        return builder.build();
+    }
+
+    Topology globalTable(String topic) {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.globalTable(topic, Materialized.as(STORE));
+        return builder.build();
+    }
+
+    void writeOnes(int count) {
+        harness.write(input, Collections.nCopies(count, new ProducerRecord<>(input, 0, 0L, "a", "1")));
+    }
+
+    Properties settings(String disk, String... more) {
+        Properties settings = harness.settings(more);
+        settings.replace(StreamsConfig.APPLICATION_ID_CONFIG, "app", id);
+        settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.resolve(disk).toString());
+        return settings;
+    }
+
+    StreamsApp app(Topology topology, String disk, String... more) {
+        return harness.app(topology, settings(disk, more));
+    }
+
+    /** Processes all input, closes the application and returns the store's rows. */
+    Map<String, String> run(Topology topology, String disk, String... more) throws InterruptedException {
+        try (StreamsApp app = app(topology, disk, more)) {
+            app.start();
+            return rows(app, STORE);
+        }
+    }
+
+    static Map<String, String> rows(StreamsApp app, String store) throws InterruptedException {
+        awaitCaughtUp(app);
+        Map<String, String> rows = new TreeMap<>();
+        try (var all = store(app, store).all()) {
+            all.forEachRemaining(row -> rows.put(row.key, row.value));
+        }
+        return rows;
+    }
+
+    static void awaitCaughtUp(StreamsApp app) throws InterruptedException {
+        assertThat(app.awaitCaughtUp(AppHarness.LONG.multipliedBy(2)))
+                .as(() -> app.state() + " " + app.failure())
+                .isTrue();
+    }
+
+    static ReadOnlyKeyValueStore<String, String> store(StreamsApp app, String name) {
+        return app.store(
+                StoreQueryParameters.fromNameAndType(name, QueryableStoreTypes.<String, String>keyValueStore()));
+    }
+
+    enum LogKind {
+        EMBEDDED,
+        KAFKA
+    }
+}

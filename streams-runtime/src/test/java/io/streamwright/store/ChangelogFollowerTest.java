@@ -1,0 +1,277 @@
+package io.streamwright.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.streamwright.loop.Clock;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.StoreLocation;
+import io.streamwright.store.changelog.ChangelogCursor;
+import io.streamwright.store.changelog.ChangelogFollower;
+import io.streamwright.store.changelog.ChangelogFollower.Role;
+import io.streamwright.store.committed.StoreInvariantException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** When a store may continue from its position, for active and standby tasks. */
+final class ChangelogFollowerTest {
+    private static final String STORE = "store";
+    private static final TopicPartition CHANGELOG = TaskSetup.changelogOf(STORE);
+    private static final Duration RETENTION = Duration.ofDays(1);
+
+    @TempDir
+    private Path directory;
+
+    private final FakeLog log = new FakeLog();
+    private final FakeLog.Partition changelog = log.partition(CHANGELOG);
+    private final ManualClock clock = new ManualClock();
+    private TaskSetup setup;
+    private int applied;
+
+    @BeforeEach
+    void storeHasTwoRowsOnDisk() {
+        log.tombstoneRetentionMs = OptionalLong.of(RETENTION.toMillis());
+        changelog.record("a", "1").record("b", "1");
+        setup = new TaskSetup(directory).logged(TaskSetup.strings(StoreLocation.PERSISTENT, STORE));
+        setup.clock = clock;
+        reopen(Role.RESTORE);
+        applied = 0;
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RESTORE", "STANDBY"})
+    void stateOlderThanTombstones_isRebuilt(Role role) {
+        deleteAndCompact();
+        clock.advance(RETENTION);
+
+        assertThat(reopen(role)).containsExactly("b");
+    }
+
+    @Test
+    void stateYoungerThanTombstones_readsOnlyTheTail() {
+        changelog.record("a", null);
+        clock.advance(RETENTION.minusMillis(1));
+
+        assertThat(reopen(Role.RESTORE)).containsExactly("b");
+        assertThat(applied).isEqualTo(1);
+    }
+
+    @Test
+    void oldStateOfUncompactedTopic_readsOnlyTheTail() {
+        log.tombstoneRetentionMs = OptionalLong.empty();
+        changelog.record("a", null);
+        clock.advance(RETENTION);
+
+        assertThat(reopen(Role.RESTORE)).containsExactly("b");
+        assertThat(applied).isEqualTo(1);
+    }
+
+    @Test
+    void oldStateThatMissesOnlyItsOwnCommitMarker_isKept() {
+        commitThirdRow();
+        clock.advance(RETENTION);
+
+        assertThat(reopen(Role.RESTORE)).containsExactly("a", "b", "c");
+        assertThat(applied).isZero();
+    }
+
+    @Test
+    void commit_renewsTheCheckpoint() {
+        clock.advance(RETENTION);
+        commitThirdRow();
+        changelog.record("d", "1");
+
+        assertThat(reopen(Role.RESTORE)).containsExactly("a", "b", "c", "d");
+        assertThat(applied).isEqualTo(1);
+    }
+
+    @Test
+    void openingAndEmptyCommit_doNotRenewTheCheckpoint() {
+        deleteAndCompact();
+        clock.advance(RETENTION);
+        try (TaskStores stores = setup.open()) {
+            TaskSetup.commit(stores);
+        }
+
+        assertThat(reopen(Role.RESTORE)).containsExactly("b");
+    }
+
+    @Test
+    void stateWithoutCheckpoint_isAsOldAsItsFiles() {
+        setup = new TaskSetup(directory.resolve("released")).logged(TaskSetup.strings(StoreLocation.PERSISTENT, STORE));
+        setup.clock = clock;
+        commitThirdRow(); // never followed, so it is written without a checkpoint
+        changelog.record("c", null).invisible().compactAway(2, 4);
+        clock.advance(RETENTION.multipliedBy(2));
+
+        assertThat(reopen(Role.RESTORE)).containsExactly("a", "b");
+    }
+
+    @Test
+    void standbyThatStallsPastTheRetention_isRebuilt() {
+        try (TaskStores stores = setup.open();
+                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+            deleteAndCompact();
+            clock.advance(RETENTION);
+            drain(follower);
+
+            assertThat(keys(stores)).containsExactly("b");
+        }
+    }
+
+    @Test
+    void standbyThatFollowsForDays_isPromotedWithoutARebuild() {
+        try (TaskStores stores = setup.open();
+                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+            for (int hour = 0; hour < 50; hour += 10) {
+                changelog.record("a", "hour " + hour);
+                clock.advance(Duration.ofHours(10));
+                drain(follower);
+            }
+        }
+        changelog.record("c", "1");
+
+        assertThat(reopen(Role.RESTORE)).containsExactly("a", "b", "c");
+        assertThat(applied).isEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RESTORE", "STANDBY"})
+    void longerTopicWithAnotherId_isReadFromItsStart(Role role) {
+        log.topicId = new Uuid(2, 2);
+        changelog.compactAway(0, 1).record("x", "1");
+
+        assertThat(reopen(role)).containsExactly("x");
+    }
+
+    @Test
+    void topicRecreatedUnderAnOpenStore_stopsAndKeepsTheRows() {
+        try (TaskStores stores = setup.open();
+                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+            log.topicId = new Uuid(2, 2);
+            clock.advance(Duration.ofMinutes(1));
+
+            assertThatThrownBy(() -> drain(follower))
+                    .isInstanceOf(StoreInvariantException.class)
+                    .hasMessageContainingAll(CHANGELOG.topic(), "recreated");
+            assertThat(keys(stores)).containsExactly("a", "b");
+        }
+    }
+
+    @Test
+    void storeMovedToASourceTopicWhoseOffsetIsThenSetBack_isRebuiltEachTime() {
+        TopicPartition source = new TopicPartition("input", 1);
+        setup = new TaskSetup(directory)
+                .with(new TaskStore(TaskSetup.strings(StoreLocation.PERSISTENT, STORE), Optional.of(source), false));
+        log.committed(source, 3)
+                .partition(source)
+                .record("x", "1")
+                .record("y", "1")
+                .record("z", "1");
+        assertThat(reopen(Role.RESTORE)).containsExactly("x", "y", "z");
+
+        log.committed(source, 1);
+
+        assertThat(reopen(Role.RESTORE)).containsExactly("x");
+    }
+
+    @Test
+    void damagedDirectoryWithAnUnloggedStore_isNotAdvisedToBeDeleted() throws IOException {
+        Files.writeString(directory.resolve("rocksdb/CURRENT"), "damaged");
+        assertThatThrownBy(setup::open).hasMessageContaining("delete that directory");
+
+        setup.with(new TaskStore(TaskSetup.strings(StoreLocation.PERSISTENT, "local"), Optional.empty(), false));
+
+        assertThatThrownBy(setup::open)
+                .hasMessageContaining("would lose stores [local]")
+                .hasMessageNotContaining("delete that directory");
+    }
+
+    private void deleteAndCompact() {
+        changelog.record("a", null).compactAway(0, 2);
+    }
+
+    private void commitThirdRow() {
+        try (TaskStores stores = setup.open()) {
+            TaskSetup.<KeyValueStore<String, String>>store(stores, STORE).put("c", "1");
+            stores.writeChanges((partition, timestamp, key, value, headers) -> changelog.record(key, value, timestamp));
+            stores.seal();
+            changelog.invisible();
+            stores.commit(Map.of(CHANGELOG, 3L));
+        }
+    }
+
+    private List<String> reopen(Role role) {
+        try (TaskStores stores = setup.open();
+                ChangelogFollower follower = follow(stores, role)) {
+            assertThat(follower.isCaughtUp()).isTrue();
+            return keys(stores);
+        }
+    }
+
+    private ChangelogFollower follow(TaskStores stores, Role role) {
+        var follower = new ChangelogFollower(log, "app", role, new Counting(), clock);
+        TaskReplica.allOf(stores).forEach(follower::add);
+        drain(follower);
+        return follower;
+    }
+
+    private static void drain(ChangelogFollower follower) {
+        for (int steps = 0; follower.step(Duration.ZERO); steps++) {
+            assertThat(steps).isLessThan(100);
+        }
+    }
+
+    private static List<String> keys(TaskStores stores) {
+        List<String> keys = new ArrayList<>();
+        try (var rows =
+                TaskSetup.<KeyValueStore<String, String>>store(stores, STORE).all()) {
+            rows.forEachRemaining(row -> keys.add(row.key));
+        }
+        return keys;
+    }
+
+    private final class Counting implements ChangelogFollower.Listener {
+        @Override
+        public void positioned(ChangelogCursor cursor) {}
+
+        @Override
+        public void applied(ChangelogCursor cursor, int records) {
+            applied += records;
+        }
+    }
+
+    /** Starts at the real time, which dates the store's files. */
+    private static final class ManualClock implements Clock {
+        private long nowMs = System.currentTimeMillis();
+
+        void advance(Duration time) {
+            nowMs += time.toMillis();
+        }
+
+        @Override
+        public long nowMs() {
+            return nowMs;
+        }
+
+        @Override
+        public long nanoTime() {
+            return TimeUnit.MILLISECONDS.toNanos(nowMs);
+        }
+    }
+}
