@@ -41,6 +41,7 @@ public interface TransactionalWriter extends AutoCloseable {
      * @throws org.apache.kafka.common.errors.RecordTooLargeException if it exceeds the topic's limit; it was not appended and
      *     the transaction is as it was before
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the partition does not exist; as before
+     * @throws RecordRejectedException if the topic does not accept the record, such as one without a key; as before
      * @throws org.apache.kafka.common.KafkaException anything else: an earlier call failed, only {@link #abort} helps
      */
     void append(

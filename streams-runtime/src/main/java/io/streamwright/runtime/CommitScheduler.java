@@ -23,8 +23,6 @@ import java.util.function.LongSupplier;
  * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
  */
 final class CommitScheduler {
-    /** An interval above the default is taken as a request for fewer updates, and is never shortened. */
-    private static final long MAX_INTERVAL_FOR_EARLY_COMMITS_MS = 100;
 
     private static final int EARLY_COMMITS_PER_TASK_AND_INTERVAL = 5;
     private static final int MAX_IN_FLIGHT_FOR_EARLY_COMMITS = 2;
@@ -91,7 +89,7 @@ final class CommitScheduler {
         }
         if (load.caughtUp()
                 && load.inFlight() < MAX_IN_FLIGHT_FOR_EARLY_COMMITS
-                && intervalMs <= MAX_INTERVAL_FOR_EARLY_COMMITS_MS) {
+                && intervalMs <= Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS) {
             return scheduled.commitStartedMs() + intervalMs / EARLY_COMMITS_PER_TASK_AND_INTERVAL;
         }
         return regularMs;

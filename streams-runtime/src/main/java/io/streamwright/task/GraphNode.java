@@ -39,6 +39,9 @@ abstract class GraphNode {
     /** Forwards what was held back for the commit; most nodes hold nothing back. */
     void emitPending() {}
 
+    /** Forwards cached table updates ahead of the commit. */
+    void flushCache() {}
+
     /** Drops everything that belongs to the running processor; a node that was not initialized ignores it. */
     abstract void close();
 }

@@ -12,6 +12,7 @@ import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.topology.CacheAccounting;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.OriginContext;
 import java.io.File;
@@ -32,10 +33,13 @@ final class NodeContext
         implements ProcessorContext<Object, Object>,
                 FixedKeyProcessorContext<@Nullable Object, Object>,
                 OriginContext,
+                CacheAccounting,
                 OperatorNotes {
     private final TaskContext task;
     private final GraphNode node;
     private final Set<String> stores;
+
+    private boolean hasCache;
 
     NodeContext(TaskContext task, GraphNode node, Set<String> stores) {
         this.task = task;
@@ -45,6 +49,16 @@ final class NodeContext
 
     TaskContext task() {
         return task;
+    }
+
+    @Override
+    public void countCachedUpdate() {
+        hasCache = true;
+        task.countCachedUpdate();
+    }
+
+    boolean hasCache() {
+        return hasCache;
     }
 
     void cancelSchedules() {

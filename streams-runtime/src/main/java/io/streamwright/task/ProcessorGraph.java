@@ -115,13 +115,19 @@ final class ProcessorGraph {
         nodes.values().forEach(GraphNode::emitPending);
     }
 
+    /** Forwards cached table updates ahead of the commit, parents before children. */
+    void flushCaches() {
+        task.cursor().enterWithoutRecord(task.workTimeMs());
+        nodes.values().forEach(GraphNode::flushCache);
+    }
+
     /** Closes all processors; the first failure is thrown when all are closed, the others with it. */
     void close() {
         RuntimeException failure = null;
         for (GraphNode node : nodes.values()) {
             try {
                 node.close();
-            } catch (Exception | Error e) { // also checked ones, which other languages throw undeclared
+            } catch (Throwable e) {
                 StreamsException named = new StreamsException(
                         "processor " + node.name() + " of task "
                                 + task.environment().taskId() + " failed to close",

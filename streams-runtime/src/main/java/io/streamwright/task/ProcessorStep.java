@@ -76,6 +76,13 @@ final class ProcessorStep extends GraphNode {
     }
 
     @Override
+    void flushCache() {
+        if (context.hasCache()) {
+            emitPending();
+        }
+    }
+
+    @Override
     void close() {
         Running closing = running;
         running = null;

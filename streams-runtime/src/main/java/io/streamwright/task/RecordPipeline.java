@@ -52,6 +52,8 @@ final class RecordPipeline implements TransactionParticipant {
     private final TaskInputs inputs;
     private final InputQueues queues;
     private final PoisonSearch search;
+    private final TransactionSize size;
+    private final CacheLimit cacheLimit;
     private final List<StoreFeed> restoringFeeds;
 
     private @Nullable RuntimeException restoreFailure;
@@ -72,6 +74,8 @@ final class RecordPipeline implements TransactionParticipant {
         this.inputs = inputs;
         this.queues = inputs.queues();
         this.search = new PoisonSearch(context.environment().taskId());
+        this.size = new TransactionSize(settings.transactionTimeoutMs(), context.environment()::monotonicMs);
+        this.cacheLimit = new CacheLimit(settings.transactionTimeoutMs(), settings.commitIntervalMs());
         this.restoringFeeds = restoringFeeds(definition, settings);
     }
 
@@ -104,6 +108,10 @@ final class RecordPipeline implements TransactionParticipant {
         return failure == restoreFailure && LogCallFailedException.in(failure) == null;
     }
 
+    void commitEvery(long intervalMs) {
+        cacheLimit.restart(intervalMs);
+    }
+
     /** Returns how many records were processed, aborted ones included. */
     long records() {
         return records;
@@ -114,6 +122,8 @@ final class RecordPipeline implements TransactionParticipant {
         long maxBytes = settings.uncommittedMaxBytes();
         return context.isCommitRequested()
                 || search.isFull()
+                || size.isFull()
+                || isHeldOutputFull()
                 || (maxBytes >= 0 && context.stores().uncommittedBytes() > maxBytes);
     }
 
@@ -122,7 +132,7 @@ final class RecordPipeline implements TransactionParticipant {
      * that attempts are counted exactly and an abort points to the records of one transaction.
      */
     boolean mayOverlap() {
-        return !isFull() && !isHeldOutputFull() && !search.isActive() && !faults.hasFailedSinceCommit();
+        return !isFull() && !size.buffersOutput() && !search.isActive() && !faults.hasFailedSinceCommit();
     }
 
     private boolean isHeldOutputFull() {
@@ -175,7 +185,11 @@ final class RecordPipeline implements TransactionParticipant {
             }
             processNext(queue);
             records++;
-            if (context.isCommitRequested() || search.isFull() || isHeldOutputFull()) {
+            if (context.cachedUpdates() >= cacheLimit.maxUpdates()) {
+                flush(graph::flushCaches);
+                return false;
+            }
+            if (context.isCommitRequested() || search.isFull() || size.isFull() || isHeldOutputFull()) {
                 return false;
             }
             if (--untilClock == 0) {
@@ -194,6 +208,7 @@ final class RecordPipeline implements TransactionParticipant {
                 .enterRecord(queue.partition(), next.raw(), next.record().timestamp());
         context.time().advance(next.record().timestamp());
         search.taken();
+        size.taken();
         Exception verdict = search.takeVerdict();
         if (verdict == null) {
             queue.source().process(next.record());
@@ -245,7 +260,17 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public void emitPending() {
-        graph.emitPending();
+        flush(graph::emitPending);
+        size.commitStarted();
+        context.heldOutput().release();
+    }
+
+    private void flush(Runnable emission) {
+        long updates = context.cachedUpdates();
+        long startMs = context.environment().monotonicMs();
+        emission.run();
+        cacheLimit.flushed(updates, context.environment().monotonicMs() - startMs);
+        context.clearCachedUpdates();
         faults.check();
         clearInterrupt();
     }
@@ -268,9 +293,20 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     @Override
+    public boolean isOverdue() {
+        return size.isOverdue();
+    }
+
+    @Override
+    public boolean shrink() {
+        return size.shrink();
+    }
+
+    @Override
     public void sealed(Map<TopicPartition, Long> offsets) {
         context.punctuations().seal();
         search.sealed();
+        size.sealed();
         context.transactionBeginsAt(offsets);
         context.clearCommitRequest();
         context.heldOutput().hold();
@@ -280,12 +316,18 @@ final class RecordPipeline implements TransactionParticipant {
     public void committed() {
         context.punctuations().commit();
         search.committed();
+        size.committed();
         faults.committed();
     }
 
     @Override
     public void releaseOutput() {
-        context.heldOutput().release();
+        size.begun();
+        if (size.buffersOutput()) {
+            context.heldOutput().hold();
+        } else {
+            context.heldOutput().release();
+        }
     }
 
     @Override
@@ -297,6 +339,8 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public void rewind(Map<TopicPartition, OffsetAndMetadata> committed) {
         search.rewound();
+        size.rewound();
+        context.clearCachedUpdates();
         faults.rewound();
         restoringFeeds.forEach(StoreFeed::close); // all is restored
         context.time().restart();

@@ -117,7 +117,7 @@ final class SourceStep extends GraphNode implements InputSource {
 
     @Override
     public void condemn(Record<@Nullable Object, @Nullable Object> record, Exception error) {
-        faults.unprocessed(task.faultContext(this), record, error);
+        faults.askProcessingHandler(task.faultContext(this), record, error);
     }
 
     @Override

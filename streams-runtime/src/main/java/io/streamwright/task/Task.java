@@ -2,6 +2,7 @@ package io.streamwright.task;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Throwables;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
@@ -11,6 +12,7 @@ import io.streamwright.store.TaskStores;
 import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.TaskPhase.Event;
+import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
@@ -49,6 +51,9 @@ import org.slf4j.LoggerFactory;
 public final class Task {
     /** The time after which a step takes no further record. */
     public static final long TURN_MS = 5;
+
+    /** A longer commit interval is taken as a request for fewer updates, so nothing is emitted early without need. */
+    public static final long MAX_INTERVAL_FOR_EARLY_OUTPUT_MS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(Task.class);
 
@@ -114,7 +119,12 @@ public final class Task {
                         settings.stateMemoryMaxBytes())));
         try {
             Output output = new TransactionOutput(this::append, partitionCount);
-            this.faults = new RecordFaults(settings.handlers(), output, context.heldOutput());
+            this.faults = new RecordFaults(
+                    settings.handlers(),
+                    output,
+                    context.heldOutput(),
+                    environment.clock(),
+                    settings.transactionTimeoutMs());
             var graph =
                     new ProcessorGraph(definition.subTopology(), context, output, faults, settings.defaultExtractor());
             List<InputQueue> queues = definition.inputs().entrySet().stream()
@@ -128,7 +138,7 @@ public final class Task {
                     settings.maxBufferedRecords());
             this.pipeline = new RecordPipeline(definition, settings, context, graph, faults, inputs);
             this.transaction = new TaskTransaction(resources, context.stores(), pipeline, events);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             context.stores().close();
             throw e;
         }
@@ -155,7 +165,7 @@ public final class Task {
                 case CLOSING, CLOSING_AFTER_FAILURE -> continueClosing(nowMs);
                 case FAILED, CLOSED -> false;
             };
-        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
+        } catch (Throwable e) {
             failed(e, nowMs);
             return true;
         }
@@ -170,7 +180,7 @@ public final class Task {
         owner.check();
         try {
             action.run();
-        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
+        } catch (Throwable e) {
             failed(e, nowMs);
         }
     }
@@ -220,12 +230,11 @@ public final class Task {
         if (!transaction.isOpen()) {
             return false;
         }
-        long ageMs = transaction.openForMs(nowMs);
-        if (ageMs >= settings.transactionTimeoutMs()) {
+        if (pipeline.isOverdue()) {
             transaction.tooOld(
-                    new TimeoutException("the transaction is open for " + ageMs
-                            + " ms, longer than transaction.timeout.ms=" + settings.transactionTimeoutMs()
-                            + "; raise producer.transaction.timeout.ms or make the processors faster"),
+                    new TimeoutException(
+                            "the transaction has been open for longer than producer.transaction.timeout.ms="
+                                    + settings.transactionTimeoutMs()),
                     nowMs);
             return true;
         }
@@ -263,6 +272,7 @@ public final class Task {
     public void commitEvery(long intervalMs) {
         owner.check();
         commitIntervalMs = intervalMs;
+        pipeline.commitEvery(intervalMs);
     }
 
     public long commitIntervalMs() {
@@ -283,6 +293,8 @@ public final class Task {
     // ---- failures
 
     private void failed(Throwable error, long nowMs) {
+        // It can strike inside a store, which a rewind would not repair. The worker ends with it.
+        Throwables.throwIfInstanceOf(error, OutOfMemoryError.class);
         LogCallFailedException call = LogCallFailedException.in(error);
         String where = call == null || call.isByTheProgram() ? context.whereabouts() : "";
         if (transaction.isCommitting()) {
@@ -325,9 +337,15 @@ public final class Task {
                 abortAndReport(error instanceof TaskFailure known ? known : new TaskFailure(id, where, error), nowMs);
             }
         } catch (TransactionFailedException fatal) {
-            report(new TaskFailure(id, where, fatal));
-        } catch (RuntimeException rollbackFailure) {
-            rollbackFailure.addSuppressed(error);
+            if (error instanceof RecordFault fault) {
+                abortAndReport(new TaskFailure(id, "", fault.escalatedTo(fatal)), nowMs);
+            } else {
+                report(new TaskFailure(id, where, fatal));
+            }
+        } catch (Throwable rollbackFailure) {
+            if (rollbackFailure != error) {
+                rollbackFailure.addSuppressed(error);
+            }
             report(new TaskFailure(id, where, rollbackFailure));
         }
     }

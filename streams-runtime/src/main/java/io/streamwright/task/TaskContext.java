@@ -32,6 +32,7 @@ final class TaskContext {
     private final Map<String, Optional<StateStore>> readGlobals = new HashMap<>();
     private boolean commitRequested;
     private long dropped;
+    private long cachedUpdates;
     private @Nullable TransactionId transactionId;
 
     /**
@@ -84,6 +85,19 @@ final class TaskContext {
     /** Returns what the task sees of a global store; empty if there is none of that name. */
     Optional<StateStore> globalStore(String name) {
         return readGlobals.computeIfAbsent(name, any -> globals.readOnly(name, new StoreContext(environment, cursor)));
+    }
+
+    void countCachedUpdate() {
+        cachedUpdates++;
+    }
+
+    /** Returns how many table updates wait in caches. */
+    long cachedUpdates() {
+        return cachedUpdates;
+    }
+
+    void clearCachedUpdates() {
+        cachedUpdates = 0;
     }
 
     void requestCommit() {

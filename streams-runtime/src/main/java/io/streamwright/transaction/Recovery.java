@@ -25,10 +25,9 @@ record Recovery(
         return failure != null;
     }
 
-    /** Returns whether a record may have caused it. An outage of the log is no record's fault, and neither is a round of the group. */
-    boolean mayBeARecord(LogCall call, Throwable error) {
-        return call == LogCall.TIME_OUT
-                || (category == ErrorCategory.ABORTABLE && !(error instanceof RebalanceInProgressException));
+    /** Returns whether a record may have caused the error. No record causes an outage or a rebalance. */
+    boolean mayBeARecord(Throwable error) {
+        return category == ErrorCategory.ABORTABLE && !(error instanceof RebalanceInProgressException);
     }
 
     /** Returns why the task stops, which it must. */

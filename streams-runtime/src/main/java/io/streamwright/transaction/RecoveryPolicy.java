@@ -84,8 +84,7 @@ final class RecoveryPolicy {
 
     /** What could be retried, and was for too long, counts as what a new producer may heal. */
     private ErrorCategory categoryOf(Throwable error, LogCall call, long nowMs) {
-        ErrorClassifier classifier = call == LogCall.ABORT ? rules.classifier().whileAborting() : rules.classifier();
-        ErrorCategory category = classify(error, call, classifier);
+        ErrorCategory category = classify(error, call);
         boolean isRetriable =
                 category == ErrorCategory.PRODUCER_RETRIABLE || category == ErrorCategory.PRODUCER_REFRESH_RETRIABLE;
         if (!isRetriable) {
@@ -106,12 +105,14 @@ final class RecoveryPolicy {
      *
      * @throws IllegalStateException if it has no answer; nothing but this comes of it, so that no failed call is left undecided
      */
-    private ErrorCategory classify(Throwable error, LogCall call, ErrorClassifier classifier) {
+    private ErrorCategory classify(Throwable error, LogCall call) {
         String name = rules.classifier().getClass().getName();
         @Nullable ErrorCategory category;
         try {
+            ErrorClassifier classifier =
+                    call == LogCall.ABORT ? rules.classifier().whileAborting() : rules.classifier();
             category = classifier.classify(error, call.api());
-        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
+        } catch (Throwable e) {
             throw new IllegalStateException("the transaction.error.classifier " + name + " failed itself: " + e, e);
         }
         if (category == null) {
@@ -131,7 +132,7 @@ final class RecoveryPolicy {
         @Nullable TransactionErrorResponse response;
         try {
             response = rules.handler().handle(context);
-        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
+        } catch (Throwable e) {
             throw new IllegalStateException("the transaction.error.handler " + name + " failed itself: " + e, e);
         }
         if (response == null || !response.isLegalFor(context.category())) {

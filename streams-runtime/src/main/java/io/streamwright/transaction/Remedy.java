@@ -3,9 +3,11 @@ package io.streamwright.transaction;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -52,6 +54,12 @@ final class Remedy {
         REMEDIES.put(
                 RecordBatchTooLargeException.class,
                 "lower producer.batch.size, or raise the topic's max.message.bytes");
+        REMEDIES.put(
+                InvalidTimestampException.class,
+                "correct the timestamp, or raise the topic's limit; the production.exception.handler can drop such output");
+        REMEDIES.put(
+                InvalidRecordException.class,
+                "correct the record or the topic's settings; the production.exception.handler can drop such output");
         REMEDIES.put(InvalidTopicException.class, "correct the topic's name in the program");
         REMEDIES.put(
                 UnknownTopicOrPartitionException.class,

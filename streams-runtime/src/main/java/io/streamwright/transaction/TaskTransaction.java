@@ -18,6 +18,7 @@ import com.google.common.base.Throwables;
 import io.streamwright.errors.TransactionErrorResponse.Action;
 import io.streamwright.log.CommitResult;
 import io.streamwright.loop.LastSteps;
+import io.streamwright.log.RecordRejectedException;
 import io.streamwright.store.RestoreProcess;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.changelog.ListenerFailedException;
@@ -28,7 +29,9 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,7 +66,7 @@ public final class TaskTransaction {
     private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
     private TransactionCounters counters = TransactionCounters.NONE;
 
-    /** When the last begin, commit or abort was sent to the log. */
+    /** When the last commit or abort was sent to the log. */
     private long calledAtMs;
 
     /** When the work that is not sealed yet started; {@link #NEVER} if there is none. */
@@ -122,11 +125,6 @@ public final class TaskTransaction {
     /** Returns when the work for the next commit started; {@link Long#MAX_VALUE} if there is none. */
     public long workSinceMs() {
         return workSinceMs;
-    }
-
-    /** Returns how long the transaction has been open on the log; 0 if it is not open. */
-    public long openForMs(long nowMs) {
-        return state == OPEN ? nowMs - calledAtMs : 0;
     }
 
     public String stateName() {
@@ -203,7 +201,7 @@ public final class TaskTransaction {
     public void open(long nowMs) {
         if (state != OPEN && state != COMMITTING) {
             writer.begin();
-            begun(nowMs);
+            begun();
         }
         workSinceMs = Math.min(workSinceMs, nowMs);
     }
@@ -215,12 +213,11 @@ public final class TaskTransaction {
             failed(e, nowMs);
             return;
         }
-        begun(nowMs);
+        begun();
     }
 
-    private void begun(long nowMs) {
+    private void begun() {
         moveTo(OPEN);
-        calledAtMs = nowMs;
         participant.releaseOutput();
     }
 
@@ -252,7 +249,7 @@ public final class TaskTransaction {
             return;
         }
         participant.emitPending();
-        stores.writeChanges(this::append);
+        writeChangelogs();
         Map<TopicPartition, OffsetAndMetadata> offsets = Map.copyOf(participant.consumedOffsets());
         if (!offsets.equals(committed)) { // an idle task leaves no trace on the log
             writer.addOffsets(offsets);
@@ -262,6 +259,21 @@ public final class TaskTransaction {
         undecided = offsets;
         workSinceMs = NEVER;
         sendCommit(nowMs);
+    }
+
+    /** A changelog record cannot be left out, so a rejected one starts the search for the input record behind it. */
+    private void writeChangelogs() {
+        try {
+            stores.writeChanges(this::append);
+        } catch (LogCallFailedException e) {
+            if (e.failure() instanceof RecordRejectedException rejected) {
+                throw new LogCallFailedException(
+                        LogCall.APPEND,
+                        new TransactionAbortableException(
+                                "a changelog record was rejected: " + rejected.getMessage(), rejected.reason()));
+            }
+            throw e;
+        }
     }
 
     /**
@@ -296,7 +308,7 @@ public final class TaskTransaction {
         if (offsets != null) {
             try {
                 apply(offsets, result.nextOffsets());
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 // The log has committed regardless, so the stores must catch up from their changelogs.
                 replaceProducer(nowMs + recovery.backoffMs());
                 throw e;
@@ -383,12 +395,17 @@ public final class TaskTransaction {
                 call,
                 nowMs);
         if (state == COMMIT_BACKOFF || state == ABORT_BACKOFF) {
+            if (state == COMMIT_BACKOFF) {
+                participant.shrink();
+            }
             // The call may still be in flight, so the same producer cannot repeat it.
             replaceProducer(nowMs);
         }
     }
 
     private void recover(Throwable error, LogCall call, long nowMs) {
+        boolean timedOut = isTimeout(error); // before the handler, which may take long itself
+
         Recovery decided = decide(error, call, nowMs);
         switch (decided.action()) {
             case RETRY -> {
@@ -404,12 +421,16 @@ public final class TaskTransaction {
                     replaceProducer(decided.notBeforeMs());
                 } else if (state != IDLE) {
                     LOG.warn("{} aborts and rewinds: {}", describe(), error.toString());
-                    searchForPoisonRecord(error, call, decided, nowMs);
+                    narrow(error, timedOut, decided, nowMs);
                     rollBack(nowMs);
                 }
             }
             case REINITIALIZE -> {
                 LOG.warn("{} reopens its transactional id and rewinds: {}", describe(), error.toString());
+                // A broker fences the producer of a transaction that has timed out.
+                if ((state == OPEN || state == COMMITTING) && timedOut && participant.shrink()) {
+                    recovery.narrowed();
+                }
                 replaceProducer(decided.notBeforeMs());
             }
             case SHUTDOWN_CLIENT, SHUTDOWN_APPLICATION -> {
@@ -429,11 +450,19 @@ public final class TaskTransaction {
         return decided;
     }
 
-    private void searchForPoisonRecord(Throwable error, LogCall call, Recovery decided, long nowMs) {
-        if (decided.mayBeARecord(call, error) && participant.narrow(error)) {
+    /** Shrinks the next attempt after a timeout, or searches for a poison record. A timeout never blames a record. */
+    private void narrow(Throwable error, boolean timedOut, Recovery decided, long nowMs) {
+        boolean narrowed = timedOut ? participant.shrink() : decided.mayBeARecord(error) && participant.narrow(error);
+        if (narrowed) {
             recovery.narrowed();
             notBeforeMs = decided.isWaitAsked() ? decided.notBeforeMs() : nowMs;
         }
+    }
+
+    /** Returns whether the transaction is too old, or its producer has run out of time to retry a write. */
+    private boolean isTimeout(Throwable error) {
+        return participant.isOverdue()
+                || (error instanceof TransactionAbortableException && error.getCause() instanceof RetriableException);
     }
 
     private void replaceProducer(long atMs) {
@@ -461,7 +490,7 @@ public final class TaskTransaction {
             stores.view().catchUpTo(Positions.of(offsets));
             restore = RestoreProcess.start(resources.log(), stores, resources.restoreProgress());
             moveTo(RESTORING);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             openFailed(e, LogCall.OPEN, nowMs);
         }
     }

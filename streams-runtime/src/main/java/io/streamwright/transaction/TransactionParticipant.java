@@ -29,6 +29,16 @@ public interface TransactionParticipant {
      */
     boolean narrow(Throwable cause);
 
+    /** Returns whether the transaction on the log is older than the transaction timeout. */
+    default boolean isOverdue() {
+        return false;
+    }
+
+    /** The transaction was lost to a timeout. Returns whether the next attempt will need less time on the log. */
+    default boolean shrink() {
+        return false;
+    }
+
     /** Returns whether a failure that comes out of restoring the stores is the task's own, and none of the log. */
     default boolean hasFailed(RuntimeException failure) {
         return false;

@@ -43,7 +43,7 @@ final class PackageMap {
             task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault
             task.input    : PUBLIC loop log
             task.output   : PUBLIC log transaction
-            task.fault    : PUBLIC log transaction task.input task.output
+            task.fault    : PUBLIC loop log transaction task.input task.output
             assign        : PUBLIC topology loop metrics log
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
             runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect

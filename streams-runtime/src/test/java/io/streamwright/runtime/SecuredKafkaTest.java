@@ -19,6 +19,7 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.log.kafka.DocumentedRights;
 import io.streamwright.log.kafka.SecuredBroker;
 import io.streamwright.reset.ApplicationReset;
@@ -147,6 +148,27 @@ final class SecuredKafkaTest {
                 .singleElement()
                 .asString()
                 .startsWith("counted=");
+    }
+
+    @Test
+    void invalidOutputForATopicWithUnreadableSettings_isIdentifiedByTheBrokerAndDropped() throws InterruptedException {
+        harness.log().topics().create(new TopicSpec("compacted", 3, Map.of("cleanup.policy", "compact")));
+        List<AclBinding> acls = new ArrayList<>(rights);
+        acls.add(SecuredBroker.right(ResourceType.TOPIC, "compacted", PatternType.LITERAL, AclOperation.WRITE));
+        broker.allowOnly(acls);
+        harness.write(IN, "1", "a b", "2", "c - d", "3", "e", "4", "- f");
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.<String, String>stream(IN)
+                .flatMapValues(line -> List.of(line.split(" ")))
+                .selectKey((key, word) -> word.equals("-") ? null : word)
+                .to("compacted");
+        Properties settings = settings();
+        settings.put("production.exception.handler", KafkaErrorsTest.LeavingOut.class);
+
+        runToEnd(new StreamsApp(builder.build(), settings));
+
+        assertThat(harness.read("compacted"))
+                .containsExactlyInAnyOrder("a=a@0", "b=b@0", "c=c@1", "d=d@1", "e=e@2", "f=f@3");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.topology.CacheAccounting;
 import io.streamwright.topology.StoredRow;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingUpdates<K, V> {
     private final ProcessorContext<K, Change<V>> context;
     private final boolean sendsOldValues;
+    private final CacheAccounting accounting;
     private final Map<Object, Pending<K, V>> byKey = new HashMap<>();
 
     /** The ends of a list in the order of last writes. A map in access order would also be reordered by look-ups. */
@@ -39,6 +41,7 @@ final class PendingUpdates<K, V> {
 
     PendingUpdates(ProcessorContext<K, Change<V>> context, boolean sendsOldValues) {
         this.context = context;
+        this.accounting = context instanceof CacheAccounting counting ? counting : () -> {};
         this.sendsOldValues = sendsOldValues;
     }
 
@@ -49,6 +52,7 @@ final class PendingUpdates<K, V> {
         if (pending == null) {
             pending = new Pending<>(id, Objects.requireNonNull(update.before()));
             byKey.put(id, pending);
+            accounting.countCachedUpdate();
         } else {
             unlink(pending);
         }

@@ -31,7 +31,6 @@ final class BrokerSettings {
     /** How long the metadata of a committed offset may be, in characters. */
     static final String MAX_OFFSET_METADATA = "offset.metadata.max.bytes";
 
-    private static final String MAX_MESSAGE_BYTES = "max.message.bytes";
     private static final long DEFAULT_DELETE_RETENTION_MS = 86_400_000;
 
     private final Admin admin;
@@ -66,12 +65,12 @@ final class BrokerSettings {
         return KafkaFailures.await(admin.describeConfigs(Set.of(resource)).values(), resource);
     }
 
-    /** Returns how large a batch of a topic may be; as large as can be if that may not be read. */
-    int maxMessageBytes(String topic) {
-        return ofTopic(topic)
-                .map(settings ->
-                        Integer.parseInt(settings.get(MAX_MESSAGE_BYTES).value()))
-                .orElse(Integer.MAX_VALUE);
+    /** Returns all settings of a topic, including inherited ones; none if they may not be read. */
+    Map<String, String> effectiveOfTopic(String topic) {
+        return ofTopic(topic).stream()
+                .flatMap(settings -> settings.entries().stream())
+                .filter(entry -> entry.value() != null)
+                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
     /** Returns the settings that a topic was given; none if they may not be read. */

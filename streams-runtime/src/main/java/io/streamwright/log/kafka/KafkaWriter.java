@@ -1,7 +1,9 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.log.BatchRejectedException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
+import io.streamwright.log.RecordRejectedException;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.kafka.access.Rights;
@@ -51,6 +53,7 @@ final class KafkaWriter implements TransactionalWriter {
     private final Duration transactionTimeout;
     private final WriterOptions.Completion completion;
     private final RecordLimits limits;
+    private final RecordValidation validation;
     private final SendWindow window;
     private final OffsetLimits offsetLimits;
     private final Executor blockingCalls;
@@ -91,6 +94,7 @@ final class KafkaWriter implements TransactionalWriter {
         this.transactionTimeout = options.transactionTimeout();
         this.completion = options.completion();
         this.limits = limits;
+        this.validation = new RecordValidation(limits, clock);
         this.window = window;
         this.offsetLimits = offsetLimits;
         this.blockingCalls = blockingCalls;
@@ -126,6 +130,7 @@ final class KafkaWriter implements TransactionalWriter {
         }
         transaction = new OpenTransaction();
         window.reset();
+        validation.transactionBegun();
         committed = false;
     }
 
@@ -171,6 +176,7 @@ final class KafkaWriter implements TransactionalWriter {
                     partition, limits.lookUp(open, partition), failure -> refused(open, partition, failure));
         }
         long bytes = limits.checkedSize(destination.limit(), partition, key, value, headers);
+        validation.checkRules(open, partition, destination.limit().rules(), key, timestamp);
         try {
             start(open);
             ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(
@@ -180,16 +186,26 @@ final class KafkaWriter implements TransactionalWriter {
                     key,
                     value,
                     headers.length == 0 ? null : Arrays.asList(headers));
-            window.sent(bytes, producer.send(record, destination));
+            window.sent(bytes, validation.send(producer, record, destination));
+        } catch (RecordRejectedException notSent) {
+            throw notSent;
         } catch (RuntimeException failure) {
             refused(open, partition, failure);
         }
-        throwFailureOf(open);
+        requireWritable(open);
     }
 
     private void refused(OpenTransaction open, TopicPartition partition, Exception failure) {
-        if (KafkaFailures.of(failure) instanceof CommitFailedException) {
+        RuntimeException cause = KafkaFailures.of(failure);
+        if (cause instanceof CommitFailedException) {
             return; // of the offsets: whoever sends them says it, and knows why
+        }
+
+        if (RecordValidation.isRejectedBatch(cause)) {
+            validation.batchRejected(partition.topic());
+            open.fail(new BatchRejectedException(
+                    "the broker rejected a batch for partition " + partition + ": " + cause.getMessage(), cause));
+            return;
         }
         if (mayComeFromTheTopic(failure)) {
             limits.forget(partition.topic());
@@ -225,11 +241,22 @@ final class KafkaWriter implements TransactionalWriter {
         }
     }
 
+    /** The caller would take the size of an earlier record for a refusal of the one it is appending. */
+    private static void requireWritable(OpenTransaction open) {
+        RuntimeException failure = open.failure();
+        if (failure != null) {
+            throw failure instanceof RecordTooLargeException
+                    ? new TransactionAbortableException(
+                            "the broker rejected an earlier record: " + failure.getMessage(), failure)
+                    : failure;
+        }
+    }
+
     /** Returns the open transaction if it can still be committed. */
     private OpenTransaction writable() {
         OpenTransaction open = current();
         failIfTooOld(open);
-        throwFailureOf(open);
+        requireWritable(open);
         if (open.isEndRequested()) {
             throw new IllegalStateException(
                     "the end of the transaction of " + transactionalId + " was tried: commit again, or abort it");

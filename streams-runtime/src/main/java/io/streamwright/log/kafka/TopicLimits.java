@@ -6,6 +6,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -38,8 +39,8 @@ final class TopicLimits {
     Limit of(TopicPartition partition) {
         Limit limit = known.get(partition.topic());
         if (limit == null || partition.partition() >= limit.partitions()) {
-            limit = new Limit(
-                    topics.partitionCount(partition.topic()), topics.settings().maxMessageBytes(partition.topic()));
+            limit = Limit.of(
+                    topics.partitionCount(partition.topic()), topics.settings().effectiveOfTopic(partition.topic()));
             known.put(partition.topic(), limit);
             leastMessageBytes.accumulateAndGet(limit.maxMessageBytes(), Math::min);
         }
@@ -81,7 +82,14 @@ final class TopicLimits {
      * @param partitions how many it has
      * @param maxMessageBytes of a batch that holds a record alone
      */
-    record Limit(int partitions, int maxMessageBytes) {
+    record Limit(int partitions, int maxMessageBytes, RecordRules rules) {
+        static Limit of(int partitions, Map<String, String> settings) {
+            String maxBytes = settings.get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
+            return new Limit(
+                    partitions,
+                    maxBytes == null ? Integer.MAX_VALUE : Integer.parseInt(maxBytes),
+                    RecordRules.of(settings));
+        }
 
         void check(TopicPartition partition, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
             long bytes = RecordSize.inBatchOfItsOwn(key, value, headers);

@@ -1,6 +1,7 @@
 package io.streamwright.task.fault;
 
 import io.streamwright.errors.StreamsException;
+import io.streamwright.log.BatchRejectedException;
 import io.streamwright.processor.TaskId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,6 +17,9 @@ public final class PoisonSearch {
     /** So many aborts in a row may be chance. */
     private static final int ABORTS_BEFORE_SEARCH = 1;
 
+    /** A writer needs a few attempts to identify rejected output, which then goes to the production handler. */
+    private static final int REJECTIONS_BEFORE_VERDICT = 8;
+
     private static final long UNLIMITED = Long.MAX_VALUE;
     private static final Logger LOG = LoggerFactory.getLogger(PoisonSearch.class);
 
@@ -27,6 +31,8 @@ public final class PoisonSearch {
     private long sealed;
 
     private int abortsInARow;
+    private int rejectionsAlone;
+
     /** How many records from the last commit on may hide the one; 0 if none is searched. */
     private long suspects;
 
@@ -67,6 +73,9 @@ public final class PoisonSearch {
             return false;
         }
         if (taken == 1) {
+            if (cause instanceof BatchRejectedException && ++rejectionsAlone <= REJECTIONS_BEFORE_VERDICT) {
+                return false;
+            }
             boolean wasAloneBefore = isSearching && limit == 1 && suspects == 1;
             suspects = 1;
             limit = 1;
@@ -96,6 +105,7 @@ public final class PoisonSearch {
     /** The sealed transaction is committed. */
     public void committed() {
         abortsInARow = 0;
+        rejectionsAlone = 0;
         condemnedBy = null;
         if (suspects > 0) {
             suspects = Math.max(0, suspects - sealed);

@@ -1,5 +1,6 @@
 package io.streamwright.task.fault;
 
+import io.streamwright.transaction.TransactionFailedException;
 import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
@@ -17,6 +18,11 @@ public final class RecordFault extends RuntimeException {
         super(message, cause);
         this.where = where;
         this.deadLetters = List.copyOf(deadLetters);
+    }
+
+    /** Returns this fault with the transaction's failure that it led to as its cause. */
+    public RecordFault escalatedTo(TransactionFailedException failure) {
+        return new RecordFault(String.valueOf(failure.getMessage()), where, failure, deadLetters);
     }
 
     /** Returns the place in words: the record and the node of the topology. */

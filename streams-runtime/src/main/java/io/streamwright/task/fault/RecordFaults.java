@@ -8,6 +8,7 @@ import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.HeldOutput;
@@ -15,10 +16,13 @@ import io.streamwright.task.output.Output;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +62,21 @@ public final class RecordFaults {
     private final RecordHandlers handlers;
     private final Output output;
     private final HeldOutput held;
+    private final Clock clock;
+    private final long transactionTimeoutMs;
     private FaultCounts counts = FaultCounts.NONE;
     private int failuresInARow;
     private @Nullable RecordFault fatal;
+
+    /** The last record for which a handler outlasted the transaction timeout. */
+    private @Nullable String overrunAt;
+
+    private boolean overranSinceCommit;
+
+    /** Creates it for work outside of transactions, where a handler has no time limit. */
+    public RecordFaults(RecordHandlers handlers, Output output, HeldOutput held) {
+        this(handlers, output, held, Clock.system(), Long.MAX_VALUE);
+    }
 
     /**
      * Makes it for one task.
@@ -69,7 +85,10 @@ public final class RecordFaults {
      * @param output takes the dead letters of what is dropped
      * @param held keeps them while the previous transaction commits
      */
-    public RecordFaults(RecordHandlers handlers, Output output, HeldOutput held) {
+    public RecordFaults(
+            RecordHandlers handlers, Output output, HeldOutput held, Clock clock, long transactionTimeoutMs) {
+        this.clock = clock;
+        this.transactionTimeoutMs = transactionTimeoutMs;
         this.held = held;
         this.handlers = handlers;
         this.output = output;
@@ -92,7 +111,7 @@ public final class RecordFaults {
     public void unreadable(FaultContext at, ConsumerRecord<byte[], byte[]> record, String what, Exception error) {
         DeserializationExceptionHandler handler = handlers.deserialization();
         DeserializationExceptionHandler.Response response =
-                ask(FaultKind.DESERIALIZATION, handler, at, error, () -> handler.handleError(at, record, error));
+                ask(FaultKind.DESERIALIZATION, at, error, () -> handler.handleError(at, record, error));
         switch (response.result()) {
             case RESUME -> drop(FaultKind.DESERIALIZATION, at, error, response.deadLetterQueueRecords());
             case FAIL ->
@@ -121,7 +140,7 @@ public final class RecordFaults {
         if (call != null) {
             throw call;
         }
-        RuntimeException own = ofTheTransaction(error);
+        RuntimeException own = ofTheTransaction(at, error);
         if (own != null) {
             throw LogCallFailedException.byTheProgram(own);
         }
@@ -131,9 +150,18 @@ public final class RecordFaults {
         if (record != null && error instanceof ClassCastException) {
             throw fail(FaultKind.PROCESSING, at, wrongClass(record, error), error, List.of());
         }
+        askProcessingHandler(at, record, error);
+    }
+
+    /**
+     * Lets the processing handler decide about a record, whatever the error's category. Returns if the record is dropped.
+     *
+     * @throws RecordFault if it fails the task
+     */
+    public void askProcessingHandler(FaultContext at, @Nullable Record<?, ?> record, Exception error) {
         ProcessingExceptionHandler handler = handlers.processing();
         ProcessingExceptionHandler.Response response =
-                ask(FaultKind.PROCESSING, handler, at, error, () -> handler.handleError(at, record, error));
+                ask(FaultKind.PROCESSING, at, error, () -> handler.handleError(at, record, error));
         switch (response.result()) {
             case RESUME -> drop(FaultKind.PROCESSING, at, error, response.deadLetterQueueRecords());
             case FAIL ->
@@ -142,16 +170,25 @@ public final class RecordFaults {
     }
 
     /** Returns the error among the causes that the program means to be one of its transaction; null if there is none. */
-    private @Nullable RuntimeException ofTheTransaction(Exception error) {
+    private @Nullable RuntimeException ofTheTransaction(FaultContext at, Exception error) {
         Throwable cause = error;
         for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
-            if (cause instanceof RuntimeException candidate
-                    && handlers.classifier().ownCategory(candidate).isPresent()) {
+            if (cause instanceof RuntimeException candidate && hasOwnCategory(at, candidate)) {
                 return candidate;
             }
             cause = cause.getCause();
         }
         return null;
+    }
+
+    private boolean hasOwnCategory(FaultContext at, RuntimeException error) {
+        try {
+            return handlers.classifier().ownCategory(error).isPresent();
+        } catch (Throwable failure) {
+            String classifier = "transaction.error.classifier "
+                    + handlers.classifier().getClass().getName();
+            throw handlerThrew(FaultKind.PROCESSING, classifier, at, error, failure);
+        }
     }
 
     private static boolean isStoreBroken(Exception error) {
@@ -198,12 +235,8 @@ public final class RecordFaults {
             throw fail(FaultKind.PRODUCTION, at, reason, error, List.of());
         }
         ProductionExceptionHandler handler = handlers.production();
-        ProductionExceptionHandler.Response response = ask(
-                FaultKind.PRODUCTION,
-                handler,
-                at,
-                error,
-                () -> handler.handleSerializationError(at, record, error, origin));
+        ProductionExceptionHandler.Response response =
+                ask(FaultKind.PRODUCTION, at, error, () -> handler.handleSerializationError(at, record, error, origin));
         switch (response.result()) {
             case RESUME -> drop(FaultKind.PRODUCTION, at, error, response.deadLetterQueueRecords());
             case FAIL, RETRY -> throw fail(FaultKind.PRODUCTION, at, reason, error, response.deadLetterQueueRecords());
@@ -225,14 +258,15 @@ public final class RecordFaults {
             FaultContext at, ProducerRecord<byte[], byte[]> record, String what, KafkaException refusal, int attempt) {
         ProductionExceptionHandler handler = handlers.production();
         ProductionExceptionHandler.Response response =
-                ask(FaultKind.PRODUCTION, handler, at, refusal, () -> handler.handleError(at, record, refusal));
+                ask(FaultKind.PRODUCTION, at, refusal, () -> handler.handleError(at, record, refusal));
         String reason = what + ": " + refusal;
         return switch (response.result()) {
             case RESUME -> {
                 drop(FaultKind.PRODUCTION, at, refusal, response.deadLetterQueueRecords());
                 yield false;
             }
-            case FAIL -> throw fail(FaultKind.PRODUCTION, at, reason, refusal, response.deadLetterQueueRecords());
+            case FAIL ->
+                throw fail(FaultKind.PRODUCTION, at, reason, escalated(refusal), response.deadLetterQueueRecords());
             case RETRY -> {
                 if (refusal instanceof RetriableException && attempt <= MAX_RETRIES) {
                     yield true;
@@ -244,40 +278,71 @@ public final class RecordFaults {
                                 + (refusal instanceof RetriableException
                                         ? "; tried " + attempt + " times"
                                         : "; not tried again, as that cannot help"),
-                        refusal,
+                        escalated(refusal),
                         response.deadLetterQueueRecords());
             }
         };
     }
 
-    private <R> R ask(
-            FaultKind kind, Object handler, FaultContext at, Exception error, Supplier<@Nullable R> question) {
+    /** An invalid record that is not dropped becomes an error of the transaction, and its category decides. */
+    private static Exception escalated(KafkaException refusal) {
+        return refusal instanceof InvalidRecordException || refusal instanceof InvalidTimestampException
+                ? LogCallFailedException.beforeWriting(refusal)
+                : refusal;
+    }
+
+    private <R> R ask(FaultKind kind, FaultContext at, Exception error, Supplier<@Nullable R> question) {
+        long startNanos = clock.nanoTime();
         R response;
         try {
             response = question.get();
-        } catch (Exception | StackOverflowError | LinkageError | AssertionError failure) {
-            RecordFault fault = fail(
-                    kind,
-                    at,
-                    error + ", and " + kind.setting() + " " + handler.getClass().getName() + " threw " + failure
-                            + " when it was asked about that",
-                    error,
-                    List.of());
-            if (failure != error) {
-                fault.addSuppressed(failure);
-            }
-            throw fault;
+        } catch (Throwable failure) {
+            throw handlerThrew(kind, handlers.describe(kind), at, error, failure);
         }
+        checkDuration(kind, at, error, TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos));
         if (response == null) {
             throw fail(
                     kind,
                     at,
-                    error + ", and " + kind.setting() + " " + handler.getClass().getName()
-                            + " returned null when it was asked about that",
+                    error + ", and " + handlers.describe(kind) + " returned null when it was asked about that",
                     error,
                     List.of());
         }
         return response;
+    }
+
+    private RecordFault handlerThrew(
+            FaultKind kind, String handler, FaultContext at, Exception error, Throwable failure) {
+        RecordFault fault = fail(
+                kind,
+                at,
+                error + ", and " + handler + " threw " + failure + " when it was asked about that",
+                error,
+                List.of());
+        if (failure != error) {
+            fault.addSuppressed(failure);
+        }
+        return fault;
+    }
+
+    /** One overrun may be a pause of the JVM. A second one, for the same record or before a commit, fails the task. */
+    private void checkDuration(FaultKind kind, FaultContext at, Exception error, long elapsedMs) {
+        if (elapsedMs < transactionTimeoutMs) {
+            return;
+        }
+        String overrun = handlers.describe(kind) + " took " + elapsedMs
+                + " ms, longer than producer.transaction.timeout.ms=" + transactionTimeoutMs;
+        if (overranSinceCommit || at.describe().equals(overrunAt)) {
+            throw fail(
+                    kind,
+                    at,
+                    overrun + ", to handle " + error + "; make the handler faster or raise the timeout",
+                    error,
+                    List.of());
+        }
+        overrunAt = at.describe();
+        overranSinceCommit = true;
+        LOG.warn("task {} at {}: {}", at.taskId(), overrunAt, overrun);
     }
 
     private void drop(FaultKind kind, FaultContext at, Exception error, List<ProducerRecord<byte[], byte[]>> letters) {
@@ -317,7 +382,7 @@ public final class RecordFaults {
                     kind,
                     at,
                     "its dead letter for topic " + letter.topic() + " cannot be written: " + refusal
-                            + "; it was to be dropped because of " + error,
+                            + "; it was to be dropped because of " + error + ", by " + handlers.describe(kind),
                     error,
                     List.of());
             fault.addSuppressed(refusal);
@@ -342,10 +407,16 @@ public final class RecordFaults {
 
     private @Nullable KafkaException send(ProducerRecord<byte[], byte[]> letter, long timestampByDefault) {
         Long timestamp = letter.timestamp();
+        KafkaException refusal = sendAt(letter, timestamp == null ? Math.max(0, timestampByDefault) : timestamp);
+        // A dead letter inherits its record's timestamp, which may be the very reason for it.
+        return refusal instanceof InvalidTimestampException ? sendAt(letter, clock.nowMs()) : refusal;
+    }
+
+    private @Nullable KafkaException sendAt(ProducerRecord<byte[], byte[]> letter, long timestamp) {
         return output.send(
                 letter.topic(),
                 letter.partition(),
-                timestamp == null ? Math.max(0, timestampByDefault) : timestamp,
+                timestamp,
                 letter.key(),
                 letter.value(),
                 letter.headers().toArray());
@@ -399,6 +470,7 @@ public final class RecordFaults {
 
     /** A transaction is committed. A failure in the transaction that overlapped its commit is the first after it. */
     public void committed() {
+        overranSinceCommit = false;
         failuresInARow = fatal == null ? 0 : 1;
     }
 

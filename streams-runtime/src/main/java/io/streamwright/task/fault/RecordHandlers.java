@@ -26,4 +26,15 @@ public record RecordHandlers(
     public RecordHandlers withoutLetters() {
         return UnwrittenLetters.of(this);
     }
+
+    /** Returns the setting and class of a handler, for messages. */
+    String describe(FaultKind kind) {
+        Object handler = switch (kind) {
+            case DESERIALIZATION -> deserialization;
+            case PROCESSING -> processing;
+            case PRODUCTION -> production;
+        };
+        return kind.setting() + " "
+                + UnwrittenLetters.unwrap(handler).getClass().getName();
+    }
 }

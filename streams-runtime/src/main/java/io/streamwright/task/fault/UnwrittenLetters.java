@@ -35,6 +35,14 @@ final class UnwrittenLetters {
                 handlers.classifier());
     }
 
+    /** Returns the application's own handler, given that or a wrapper from {@link #of}. */
+    static Object unwrap(Object handler) {
+        if (handler instanceof Deserialization wrapper) {
+            return wrapper.asked();
+        }
+        return handler instanceof Processing wrapper ? wrapper.asked() : handler;
+    }
+
     private static void leaveOut(ErrorHandlerContext context, List<ProducerRecord<byte[], byte[]>> letters) {
         if (!letters.isEmpty()) {
             LOG.warn(

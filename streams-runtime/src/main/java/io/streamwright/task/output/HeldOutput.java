@@ -7,7 +7,8 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Output of a transaction that cannot reach the log yet, because the previous transaction is still committing.
+ * Output of a transaction that cannot reach the log yet, because the previous transaction is still committing, or
+ * because the first write would start the transaction timeout too early.
  *
  * <p>Each entry is a whole send, including the handling of a rejection. A held record that turns out to be too large
  * therefore reaches the production exception handler just as one that was sent at once.

@@ -1,5 +1,6 @@
 package io.streamwright.task.output;
 
+import io.streamwright.log.RecordRejectedException;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.HashMap;
 import java.util.Map;
@@ -121,6 +122,9 @@ public final class TransactionOutput implements Output {
         }
         if (call.failure() instanceof RecordTooLargeException tooLarge) {
             return tooLarge;
+        }
+        if (call.failure() instanceof RecordRejectedException rejected) {
+            return rejected.reason();
         }
         throw call;
     }

@@ -1,0 +1,40 @@
+package io.streamwright.task;
+
+/**
+ * Limits a task's cached table updates to as many as it can forward in a tenth of the transaction timeout.
+ *
+ * <p>The operators behind a cache run when it is flushed, and a commit cannot leave part of it for later. Each flush is
+ * therefore timed, and a cache that reaches the limit is flushed before the commit.
+ *
+ * <p>Owner: the task.
+ */
+final class CacheLimit {
+    /** The size of a first flush that measures the cost of an update. */
+    private static final long PROBE_UPDATES = 32;
+
+    private final long budgetMs;
+    private long maxUpdates;
+
+    CacheLimit(long transactionTimeoutMs, long commitIntervalMs) {
+        this.budgetMs = Math.max(1, transactionTimeoutMs / 10);
+        restart(commitIntervalMs);
+    }
+
+    /** Forgets the measurements. A long interval asks for few updates, so it gets no probe; nor does 0 need one. */
+    void restart(long commitIntervalMs) {
+        boolean probes = commitIntervalMs > 0 && commitIntervalMs <= Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS;
+        maxUpdates = probes ? PROBE_UPDATES : Long.MAX_VALUE;
+    }
+
+    long maxUpdates() {
+        return maxUpdates;
+    }
+
+    /** A flush within the budget never lowers the limit: the time of a small one is mostly overhead. */
+    void flushed(long updates, long elapsedMs) {
+        if (updates > 0) {
+            long fitting = Math.max(1, updates * budgetMs / Math.max(1, elapsedMs));
+            maxUpdates = elapsedMs > budgetMs ? fitting : Math.max(maxUpdates, fitting);
+        }
+    }
+}

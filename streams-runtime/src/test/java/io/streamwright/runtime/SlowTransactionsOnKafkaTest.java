@@ -1,0 +1,105 @@
+package io.streamwright.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.KStream;
+import io.streamwright.log.Logs;
+import io.streamwright.log.kafka.KafkaBroker;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Slow work on a real broker with default settings. It takes minutes, so {@link SlowTransactionsTest} stands in for it
+ * unless {@code -Dslow.transactions=true} is given.
+ */
+@EnabledIfSystemProperty(named = "slow.transactions", matches = "true")
+final class SlowTransactionsOnKafkaTest {
+    private static final AtomicInteger NUMBER = new AtomicInteger();
+
+    private final String id = "slow-transactions" + NUMBER.incrementAndGet();
+    private final StreamsBuilder builder = new StreamsBuilder();
+    private final KStream<String, String> input = builder.stream(id + "-in");
+    private AppHarness harness;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        harness =
+                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness.createTopic(id + "-in", 1);
+        harness.createTopic(id + "-out", 1);
+    }
+
+    @AfterEach
+    void close() {
+        harness.close();
+    }
+
+    @Test
+    void quotaThatMakesACommitOutlastTheTimeout_shrinksTransactions() throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", harness.address()))) {
+            var producer = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, id + "-" + id + "-0_0-producer"));
+            var quota = new ClientQuotaAlteration.Op("producer_byte_rate", 50_000.0);
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(producer, List.of(quota))))
+                    .all()
+                    .get();
+        }
+        input.mapValues(value -> value.repeat(5_000)).to(id + "-out");
+
+        assertThat(processOnce(600).errors()).isNotEmpty();
+    }
+
+    @Test
+    void slowCallsBehindACache_areMadeOnce() throws InterruptedException {
+        AtomicInteger calls = new AtomicInteger();
+        input.groupByKey()
+                .count()
+                .toStream()
+                .mapValues(count -> {
+                    Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(20));
+                    return Integer.toString(calls.incrementAndGet());
+                })
+                .to(id + "-out");
+
+        processOnce(700);
+
+        assertThat(calls).hasValue(700);
+    }
+
+    private AppProgress processOnce(int records) throws InterruptedException {
+        List<String> keys =
+                IntStream.range(0, records).mapToObj(Integer::toString).toList();
+        harness.write(
+                id + "-in",
+                keys.stream()
+                        .map(key -> new ProducerRecord<>(id + "-in", 0, 0L, key, "x"))
+                        .toList());
+        AppProgress progress;
+        try (StreamsApp app =
+                harness.app(builder.build(), harness.settings("application.id", id, "commit.interval.ms", "100"))) {
+            app.start();
+            assertThat(app.awaitCaughtUp(Duration.ofMinutes(4))).isTrue();
+            progress = app.progress();
+        }
+        assertThat(harness.read(id + "-out", new StringDeserializer()))
+                .extracting(ConsumerRecord::key)
+                .isEqualTo(keys);
+        return progress;
+    }
+}
