@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -102,6 +103,25 @@ public interface LogTopics {
      *     (KIP-447); try again
      */
     Map<TopicPartition, OffsetAndMetadata> committedOffsets(String groupId, Collection<TopicPartition> partitions);
+
+    /**
+     * Returns all committed offsets of a group, regardless of pending transactions. The default implementation asks {@link
+     * #committedOffsets} about every partition, and throws as that does.
+     */
+    default Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
+        return committedOffsets(
+                groupId,
+                names().stream()
+                        .flatMap(name -> describe(name).stream())
+                        .flatMap(topic -> IntStream.range(0, topic.partitions())
+                                .mapToObj(partition -> new TopicPartition(topic.name(), partition)))
+                        .toList());
+    }
+
+    /** Returns the ids of the groups that this client can see; none if the log cannot list them. */
+    default Set<String> groupIds() {
+        return Set.of();
+    }
 
     /**
      * Returns in which racks the replicas of partitions are; those are left out of which a replica is in no rack. A log without racks

@@ -113,6 +113,16 @@ final class FaultyTopics implements LogTopics {
     }
 
     @Override
+    public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
+        return topics.lastCommittedOffsets(groupId);
+    }
+
+    @Override
+    public Set<String> groupIds() {
+        return topics.groupIds();
+    }
+
+    @Override
     public void deleteRecordsBefore(Map<TopicPartition, Long> offsets) {
         faults.run(
                 MadeCall.onPartitions(LogCall.DELETE_RECORDS, offsets.keySet()),

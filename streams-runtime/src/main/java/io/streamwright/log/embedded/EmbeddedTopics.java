@@ -7,6 +7,7 @@ import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.embedded.execution.CreateTopic;
 import io.streamwright.log.embedded.execution.FetchOffsets;
+import io.streamwright.log.embedded.execution.ListGroupOffsets;
 import io.streamwright.log.embedded.execution.TrimPartitions;
 import io.streamwright.log.embedded.read.CommittedReader;
 import io.streamwright.log.embedded.read.PartitionVisibility;
@@ -108,6 +109,20 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
                 "offsets of group " + groupId,
                 EmbeddedLog.REPLY_TIMEOUT,
                 reply -> new FetchOffsets(groupId, asked, reply));
+    }
+
+    @Override
+    public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
+        return offsetsByGroup().getOrDefault(groupId, Map.of());
+    }
+
+    @Override
+    public Set<String> groupIds() {
+        return offsetsByGroup().keySet();
+    }
+
+    private Map<String, Map<TopicPartition, OffsetAndMetadata>> offsetsByGroup() {
+        return log.call("offsets of all groups", EmbeddedLog.REPLY_TIMEOUT, ListGroupOffsets::new);
     }
 
     @Override

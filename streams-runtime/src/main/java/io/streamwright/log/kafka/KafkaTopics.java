@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -316,6 +318,25 @@ record KafkaTopics(
         } catch (GroupAuthorizationException refused) {
             throw rights.explainGroup(refused, groupId);
         }
+    }
+
+    @Override
+    public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
+        try {
+            Map<TopicPartition, OffsetAndMetadata> offsets =
+                    new HashMap<>(await(admin.listConsumerGroupOffsets(groupId).partitionsToOffsetAndMetadata()));
+            offsets.values().removeIf(Objects::isNull);
+            return offsets;
+        } catch (GroupAuthorizationException refused) {
+            throw rights.explainGroup(refused, groupId);
+        }
+    }
+
+    @Override
+    public Set<String> groupIds() {
+        return await(admin.listGroups().valid()).stream()
+                .map(GroupListing::groupId)
+                .collect(Collectors.toSet());
     }
 
     @Override
