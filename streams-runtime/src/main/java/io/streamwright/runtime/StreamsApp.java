@@ -137,7 +137,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         }
         try {
             launch(logProvider.open(config.bootstrapServers(), config.originals()));
-        } catch (RuntimeException | Error e) { // such as a native library that does not fit this machine
+        } catch (Throwable e) { // such as a native library that does not fit this machine
             lifecycle.ending(e);
             lifecycle.end();
             throw e;
@@ -187,7 +187,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         return state().isRunningOrRebalancing() ? running : null;
     }
 
-    /** Returns why the application ended in {@link State#ERROR}; empty if it did not fail. */
+    /** Returns why the application ended in {@link State#ERROR}, or what failed while it was closing; empty if nothing did. */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(lifecycle.failure());
     }
@@ -395,7 +395,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Deletes the application's local state, which is restored from changelogs at the next start.
+     * Deletes the application's local state, which is restored from changelogs at the next start. Other files in
+     * {@code state.dir/application.id} are kept, with a warning.
      *
      * @throws IllegalStateException if the application runs
      */

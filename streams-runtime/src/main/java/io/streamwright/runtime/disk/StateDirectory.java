@@ -1,7 +1,6 @@
 package io.streamwright.runtime.disk;
 
 import io.streamwright.errors.StreamsException;
-import io.streamwright.errors.TaskIdFormatException;
 import io.streamwright.lock.ProcessLock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskStores;
@@ -16,16 +15,22 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where an application keeps its local state: a directory for each task, and one for global stores.
+ * The local state of an application: a directory for each task, one for global stores, and a few files.
  *
- * <p>Thread-safe: holds nothing that changes; what a task has locked is left alone.
+ * <p>Other entries belong to the user and are never deleted. Symbolic links are not followed when deleting.
+ *
+ * <p>Thread-safe: immutable. A task's lock file keeps its directory from being deleted.
  *
  * @param path may not be there yet
  */
@@ -34,6 +39,16 @@ public record StateDirectory(Path path) {
 
     /** Ends the names of directories that are being deleted. */
     private static final String ASIDE = ".deleted";
+
+    private static final String GLOBAL = "global";
+    private static final String IDENTITY_LOCK = "group.instance.lock";
+    private static final List<String> IDENTITY_FILES =
+            List.of("group.instance.id", "group.instance.id.new", IDENTITY_LOCK);
+    private static final List<String> OFFSET_FILES = List.of("committed-offsets", "committed-offsets.tmp");
+    private static final Pattern TASK_ID = Pattern.compile("(0|[1-9]\\d{0,8})_(0|[1-9]\\d{0,8})");
+
+    /** A name with a higher number, such as 2025_11, is taken for a task's only if a task has locked the directory. */
+    private static final int MAX_PLAUSIBLE_SUBTOPOLOGY = 999;
 
     /**
      * Makes the directory if it is not there. Only this user may write to it, and nobody but this user's group read it, where the file
@@ -71,26 +86,101 @@ public record StateDirectory(Path path) {
     }
 
     /**
-     * Deletes the directory, if it is there.
+     * Deletes the application's state. The directory itself stays, with a warning, if it has {@link #foreignEntries}.
      *
-     * @throws StreamsException if a task of it is at work, here or in another process; nothing was deleted
+     * @throws StreamsException if a task is open, here or in another process, or if the file system refuses
      */
     public void delete() {
-        if (!Files.exists(path)) {
+        if (!Files.isDirectory(path)) {
             return;
         }
-        try (Stream<Path> entries = Files.list(path)) {
-            List<Path> tasks = entries.filter(Files::isDirectory).toList();
-            for (Path task : tasks) {
-                requireFree(task);
+        try {
+            List<Path> directories = entries(StateDirectory::isState);
+            for (Path directory : directories) {
+                requireFree(directory);
             }
-            for (Path task : tasks) {
-                deleteAll(putAside(task));
+            for (Path directory : directories) {
+                if (!deleteUnlessLocked(directory)) {
+                    throw new StreamsException("local state in " + directory
+                            + " was opened while it was being deleted; stop that process first");
+                }
             }
-            deleteAll(path);
+            for (Path remains : entries(StateDirectory::isHalfDeleted)) {
+                deleteAll(remains);
+            }
+            for (String file : OFFSET_FILES) {
+                Files.deleteIfExists(path.resolve(file));
+            }
+            deleteIdentityUnlessLocked();
         } catch (IOException | UncheckedIOException e) {
-            throw new StreamsException("cannot delete the local state in " + path, e);
+            throw new StreamsException("cannot delete the local state in " + path + ": " + e, e);
         }
+        deleteIfEmpty();
+    }
+
+    private void deleteIdentityUnlessLocked() throws IOException {
+        Optional<ProcessLock> lock = ProcessLock.tryTake(path, IDENTITY_LOCK).lock();
+        if (lock.isPresent()) {
+            try {
+                for (String file : IDENTITY_FILES) {
+                    Files.deleteIfExists(path.resolve(file));
+                }
+            } finally {
+                lock.get().close();
+            }
+        }
+    }
+
+    private void deleteIfEmpty() {
+        List<Path> foreign = foreignEntries();
+        if (!foreign.isEmpty()) {
+            LOG.warn("state directory {} is kept, because these entries are not the application's: {}", path, foreign);
+        } else if (!Files.isSymbolicLink(path)) {
+            try {
+                Files.delete(path);
+            } catch (IOException e) { // a mount point, for example
+                LOG.warn("the state in {} is deleted, but the directory itself stays: {}", path, e.toString());
+            }
+        }
+    }
+
+    /** Returns the files and directories that {@link #delete} keeps, because the application did not create them. */
+    public List<Path> foreignEntries() {
+        return entries(entry -> !isState(entry)
+                && !isHalfDeleted(entry)
+                && !IDENTITY_FILES.contains(name(entry))
+                && !OFFSET_FILES.contains(name(entry)));
+    }
+
+    private List<Path> entries(Predicate<Path> wanted) {
+        if (!Files.isDirectory(path)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.filter(wanted).sorted().toList();
+        } catch (IOException | UncheckedIOException e) {
+            throw new StreamsException("cannot list the local state in " + path, e);
+        }
+    }
+
+    private static boolean isState(Path entry) {
+        return isStateNamed(entry, name(entry));
+    }
+
+    private static boolean isHalfDeleted(Path entry) {
+        String name = name(entry);
+        return name.endsWith(ASIDE) && isStateNamed(entry, name.substring(0, name.length() - ASIDE.length()));
+    }
+
+    private static boolean isStateNamed(Path entry, String name) {
+        boolean isTask = TASK_ID.matcher(name).matches()
+                && (TaskId.parse(name).subtopology() <= MAX_PLAUSIBLE_SUBTOPOLOGY
+                        || Files.exists(entry.resolve(TaskStores.LOCK_FILE)));
+        return (isTask || name.equals(GLOBAL)) && Files.isDirectory(entry);
+    }
+
+    private static String name(Path entry) {
+        return String.valueOf(entry.getFileName());
     }
 
     private static void requireFree(Path task) throws IOException {
@@ -135,25 +225,11 @@ public record StateDirectory(Path path) {
 
     /** Returns the tasks that have a directory here. */
     Set<TaskId> tasks() {
-        Set<TaskId> tasks = new TreeSet<>();
-        if (Files.isDirectory(path)) {
-            try (Stream<Path> entries = Files.list(path)) {
-                for (Path entry : entries.filter(Files::isDirectory).toList()) {
-                    addTask(entry.getFileName().toString(), tasks);
-                }
-            } catch (IOException | UncheckedIOException e) {
-                throw new StreamsException("cannot list the local state in " + path, e);
-            }
-        }
-        return tasks;
-    }
-
-    private static void addTask(String name, Set<TaskId> tasks) {
-        try {
-            tasks.add(TaskId.parse(name));
-        } catch (TaskIdFormatException other) {
-            LOG.trace("{} is no task's", name, other); // global stores, or the program's own
-        }
+        return entries(StateDirectory::isState).stream()
+                .map(StateDirectory::name)
+                .filter(name -> !name.equals(GLOBAL))
+                .map(TaskId::parse)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /**
@@ -163,29 +239,31 @@ public record StateDirectory(Path path) {
      * @throws StreamsException if the file system refuses
      */
     boolean delete(TaskId task) {
-        Path directory = path.resolve(task.toString());
         try {
-            ProcessLock.Attempt attempt = ProcessLock.tryTake(directory, TaskStores.LOCK_FILE);
-            if (attempt.lock().isEmpty()) {
-                return false;
-            }
-            Path aside;
-            ProcessLock held = attempt.lock().get();
-            try {
-                aside = putAside(directory); // with the lock's file: whoever comes next makes all of it anew
-            } finally {
-                held.close();
-            }
-            deleteAll(aside);
-            return true;
+            return deleteUnlessLocked(path.resolve(task.toString()));
         } catch (IOException | UncheckedIOException e) {
             throw new StreamsException("cannot delete the state of task " + task + " in " + path, e);
         }
     }
 
+    private static boolean deleteUnlessLocked(Path directory) throws IOException {
+        ProcessLock.Attempt attempt = ProcessLock.tryTake(directory, TaskStores.LOCK_FILE);
+        if (attempt.lock().isEmpty()) {
+            return false;
+        }
+        Path aside;
+        ProcessLock held = attempt.lock().get();
+        try {
+            aside = putAside(directory); // includes the lock file, so the next owner starts afresh
+        } finally {
+            held.close();
+        }
+        deleteAll(aside);
+        return true;
+    }
+
     /**
-     * Puts a directory out of the way before it is deleted: whoever is killed half-way would else leave a damaged database, which no task
-     * can open.
+     * Renames a directory before it is deleted, so that a crash leaves no damaged database under a task's name.
      */
     static Path putAside(Path directory) throws IOException {
         Path aside = directory.resolveSibling(directory.getFileName() + ASIDE);
@@ -195,14 +273,13 @@ public record StateDirectory(Path path) {
         return Files.move(directory, aside, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Deletes what was put aside by somebody who was killed then. */
+    /** Finishes deletions that a crash interrupted. */
     private void finishDeletions() {
-        try (Stream<Path> entries = Files.list(path)) {
-            for (Path aside :
-                    entries.filter(entry -> entry.toString().endsWith(ASIDE)).toList()) {
-                deleteAll(aside);
+        try {
+            for (Path remains : entries(StateDirectory::isHalfDeleted)) {
+                deleteAll(remains);
             }
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException | StreamsException e) {
             LOG.warn("deleted state in {} still takes space: {}", path, e.toString());
         }
     }

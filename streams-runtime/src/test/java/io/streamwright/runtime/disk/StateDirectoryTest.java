@@ -25,11 +25,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is deleted when an application starts, and who may write. */
 final class StateDirectoryTest {
@@ -53,6 +56,40 @@ final class StateDirectoryTest {
 
         assertThat(directory.tasks()).containsExactly(new TaskId(0, 1));
         assertThat(directory.path().resolve("global")).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"notes.txt", "3_4", "photos/a.jpg", "mail.deleted/a", "2025_11/report", "01_02/a", "0_0.bak/a"})
+    void fileOfTheUser_survivesEveryKindOfCleanUp(String name) throws IOException {
+        for (String own : List.of("0_0", "1_12", "global", "0_1.deleted")) {
+            write(own, Duration.ZERO);
+        }
+        Files.writeString(directory.path().resolve("group.instance.id"), "id");
+        Path file = directory.path().resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "mine");
+
+        directory.delete();
+        directory.prepare(false);
+        directory.deleteOlderThan(Duration.ZERO, Long.MAX_VALUE);
+
+        try (Stream<Path> left = Files.walk(directory.path())) {
+            assertThat(left.filter(Files::isRegularFile)).containsExactly(file);
+        }
+        assertThat(directory.foreignEntries()).hasSize(1);
+    }
+
+    @Test
+    void linkInATaskDirectory_isNotFollowed(@TempDir Path elsewhere) throws IOException {
+        write("0_0", Duration.ZERO);
+        Path file = Files.writeString(elsewhere.resolve("notes.txt"), "mine");
+        Files.createSymbolicLink(directory.path().resolve("0_0/link"), elsewhere);
+
+        directory.delete();
+
+        assertThat(directory.path()).doesNotExist();
+        assertThat(file).exists();
     }
 
     @Test
