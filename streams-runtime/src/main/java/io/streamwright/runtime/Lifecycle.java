@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import com.google.common.base.Throwables;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.StreamsApp.StateListener;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLoggerFactory;
 
 /**
  * Where an application stands in its life, and which workers it waits for.
@@ -136,13 +138,27 @@ final class Lifecycle {
         State old;
         synchronized (this) {
             old = state;
+            if (cause != null && !state.hasCompletedShutdown()) {
+                recordFailure(cause); // also during close(), whose last commit may fail
+            }
             if (!enter(next)) {
                 return false;
             }
-            failure = cause; // with the state: of two reasons at once, the one that counts is the one that is told
         }
         announce(next, old, cause == null ? "close" : "failure: " + cause.getMessage());
         return true;
+    }
+
+    /** Keeps the first failure. Without a logging backend it is printed, or the process would end without a word. */
+    private synchronized void recordFailure(Throwable cause) {
+        if (failure != null) {
+            return;
+        }
+        failure = cause;
+        if (LoggerFactory.getILoggerFactory() instanceof NOPLoggerFactory) {
+            System.err.print("application " + applicationId + " failed (add an SLF4J provider to see its log): "
+                    + Throwables.getStackTraceAsString(cause));
+        }
     }
 
     /** A worker's thread has nothing more to do. */
@@ -151,8 +167,8 @@ final class Lifecycle {
         synchronized (this) {
             running.remove(name);
             last = running.isEmpty();
-            if (cause != null && failure == null) {
-                failure = cause;
+            if (cause != null) {
+                recordFailure(cause);
             }
         }
         if (last) {
@@ -164,13 +180,9 @@ final class Lifecycle {
     void end() {
         try {
             release.run();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             LOG.error("application {} could not be closed cleanly", applicationId, e);
-            synchronized (this) {
-                if (failure == null) {
-                    failure = e;
-                }
-            }
+            recordFailure(e);
         }
         move(state() == State.PENDING_ERROR ? State.ERROR : State.NOT_RUNNING, "all workers have ended");
     }
@@ -245,8 +257,13 @@ final class Lifecycle {
         }
         try {
             told.onChange(change.next, change.old);
-        } catch (Exception | Error e) { // also checked ones, which other languages throw undeclared
-            LOG.error("the state listener of application {} failed at state={}", applicationId, change.next, e);
+        } catch (Throwable e) {
+            LOG.error(
+                    "the state listener {} of application {} failed at state={}",
+                    told.getClass().getName(),
+                    applicationId,
+                    change.next,
+                    e);
         }
     }
 

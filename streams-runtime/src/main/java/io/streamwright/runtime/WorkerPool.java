@@ -198,7 +198,7 @@ final class WorkerPool implements TaskHolder {
         }
         try {
             return Optional.of(maker.apply(name));
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             lifecycle.workerEnded(name, null);
             throw e;
         }

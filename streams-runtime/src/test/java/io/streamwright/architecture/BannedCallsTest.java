@@ -57,6 +57,9 @@ final class BannedCallsTest {
             .that()
             // The one class whose job it is: it prints a stream for a program that asked for it.
             .doNotHaveFullyQualifiedName("io.streamwright.kstream.Printed")
+            .and()
+            // Prints why an application failed if there is no logging backend.
+            .doNotHaveFullyQualifiedName("io.streamwright.runtime.Lifecycle")
             .should()
             .accessField(System.class, "out")
             .orShould()
