@@ -30,11 +30,15 @@ final class CommitScheduler {
     private static final int MAX_IN_FLIGHT = 16;
     private static final long NEVER = Long.MAX_VALUE;
 
+    /** Beyond this size of store writes, a longer transaction loses more to cache misses than it saves in commits. */
+    private static final long SMALL_TRANSACTION_BYTES = 2L << 20;
+
     private final LongSupplier clockMs;
 
     /** Start times of the latest commits, oldest first. */
     private final EvictingQueue<Long> recentStartsMs = EvictingQueue.create(COMMITS_PER_INTERVAL_WHILE_LAGGING);
 
+    private long lastStartMs = Long.MIN_VALUE;
     private long nextDueMs = NEVER;
 
     CommitScheduler(LongSupplier clockMs) {
@@ -73,6 +77,7 @@ final class CommitScheduler {
             return false;
         }
         recentStartsMs.add(nowMs);
+        lastStartMs = nowMs;
         oldest.commit(nowMs);
         return true;
     }
@@ -83,6 +88,11 @@ final class CommitScheduler {
         long latestMs = regularMs + scheduled.task().maxCommitDelayMs();
         if (load.inFlight() >= MAX_IN_FLIGHT) {
             return latestMs;
+        }
+        if (load.lagging()
+                && intervalMs <= Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS
+                && scheduled.task().uncommittedBytes() < SMALL_TRANSACTION_BYTES) {
+            return Longs.constrainToRange(lastStartMs + intervalMs, regularMs, latestMs);
         }
         if (load.lagging() && recentStartsMs.remainingCapacity() == 0) {
             return Longs.constrainToRange(recentStartsMs.element() + intervalMs, regularMs, latestMs);

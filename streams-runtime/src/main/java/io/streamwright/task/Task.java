@@ -275,6 +275,11 @@ public final class Task {
         pipeline.commitEvery(intervalMs);
     }
 
+    /** Returns the estimated heap size of the uncommitted store writes. */
+    public long uncommittedBytes() {
+        return context.stores().uncommittedBytes();
+    }
+
     public long commitIntervalMs() {
         return commitIntervalMs;
     }

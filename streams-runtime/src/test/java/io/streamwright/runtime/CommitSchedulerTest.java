@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.Topology;
+import io.streamwright.task.Task;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.stream.IntStream;
@@ -68,6 +69,23 @@ class CommitSchedulerTest {
         assertThat(commitsAfter(1)).as("due").isEqualTo(16);
         assertThat(commitsAfter(maxDelayMs - 1)).isEqualTo(16);
         assertThat(commitsAfter(1)).as("overdue").isEqualTo(20);
+    }
+
+    @Test
+    void laggingWorker_startsOneSmallCommitPerShortInterval() {
+        start(4, "commit.interval.ms", "100");
+        write(500);
+        harness.write(
+                "in", Collections.nCopies(200_000, new ProducerRecord<>("in", null, 0L, "one key", "x".repeat(50))));
+        while (app.stepped().tasks().stream().anyMatch(Task::isIdle)) {
+            assertThat(app.stepped().step()).isTrue();
+        }
+
+        for (int commits = 1; commits <= 2; commits++) {
+            app.advance(100);
+            app.stepped().step();
+            assertThat(app.commitsInFlight()).isEqualTo(commits);
+        }
     }
 
     @Test
