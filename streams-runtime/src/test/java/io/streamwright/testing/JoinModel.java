@@ -162,8 +162,8 @@ final class JoinModel {
         }
         boolean matched = false;
         for (Input other : others.inTime()) {
-            boolean takesMatches = isKafkaStreams || !join.keeps(other.left) || join.close(other) >= streamTime;
-            if (other.key.equals(record.key) && join.isNear(record, other) && takesMatches) {
+
+            if (other.key.equals(record.key) && join.isNear(record, other)) {
                 matched = true;
                 pending.removeIf(waiting -> waiting.left == other.left
                         && waiting.key.equals(other.key)

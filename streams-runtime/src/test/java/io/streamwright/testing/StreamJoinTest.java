@@ -111,15 +111,15 @@ final class StreamJoinTest {
     }
 
     @Test
-    void recordThatHadItsResultAlone_isJoinedWithNothingLater() {
-        // when
-        List<List<String>> results = results(
-                new Join(Kind.LEFT, 100, 0, 0, false),
-                left("a", "l", 1000),
-                left("z", "z", 1001),
-                right("a", "r", 999));
-        // then
-        assertThat(results).containsExactly(List.of(), List.of("a=l+null@1000"), List.of());
+    void partnerAfterTheUnmatchedResult_stillMakesThePair() {
+        for (Kind kind : Kind.values()) {
+            List<List<String>> results = results(
+                    join(kind, 300_000, 60_000), left("a", "l", 0), left("z", "z", 630_000), right("a", "r", 300_000));
+
+            assertThat(results)
+                    .containsExactly(
+                            List.of(), kind == Kind.INNER ? List.of() : List.of("a=l+null@0"), List.of("a=l+r@300000"));
+        }
     }
 
     @Test
@@ -355,7 +355,18 @@ final class StreamJoinTest {
     }
 
     @Property
-    void recordHasEitherOneResultAloneOrResultsWithOthers(
+    void leftAndOuterJoin_haveThePairsOfTheInnerJoin(
+            @ForAll("joinsWithResultsAlone") Join join, @ForAll("records") List<Input> records) {
+        Input[] inputs = records.toArray(Input[]::new);
+        Join inner = new Join(Kind.INNER, join.before(), join.after(), join.grace(), join.inMemory());
+
+        assertThat(results(join, inputs).stream().flatMap(List::stream).filter(result -> !result.contains("null")))
+                .containsExactlyElementsOf(
+                        results(inner, inputs).stream().flatMap(List::stream).toList());
+    }
+
+    @Property
+    void everyRecordHasAResult_andIsNeverUnmatchedTwiceOrAfterAMatch(
             @ForAll("joinsWithResultsAlone") Join join, @ForAll("records") List<Input> records) {
         // when each record can be told from the others, and in the end time moves on
         List<String> alone = new ArrayList<>();
@@ -376,14 +387,13 @@ final class StreamJoinTest {
                     alone.add(values[0]);
                 } else {
                     matched.addAll(List.of(values));
+                    continue;
                 }
+                assertThat(matched).as("%s after %s", join, records).doesNotContain(values);
             }
         }
         // then
-        assertThat(alone)
-                .as("%s after %s", join, records)
-                .doesNotHaveDuplicates()
-                .noneMatch(matched::contains);
+        assertThat(alone).as("%s after %s", join, records).doesNotHaveDuplicates();
         for (int index = 0; index < records.size(); index++) {
             if (join.keeps(records.get(index).left())) {
                 assertThat(alone.contains("v" + index) || matched.contains("v" + index))

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Joins each record of one stream with those of the other that are there already: one side of a join.
  *
- * <p>Stream time is the highest timestamp in both stores, so that records that are left aside do not move it, and it is the same again
- * after an abort or a crash. First it takes out what waits and has closed; then the record is joined. A record that has a result alone
- * joins nothing once its window has closed, as it has had that result; a late one has it at once.
+ * <p>Stream time is the highest timestamp in both stores, so dropped records do not advance it and it survives a restart. A record
+ * first emits the unmatched results of the windows that it closes. Then it is paired with every stored partner, as in an inner join,
+ * even one whose unmatched result was emitted already.
  *
  * <p>Owner: the worker of its task.
  *
@@ -82,7 +82,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
         if (stores.pending != null) {
             stores.pending.takeClosed(streamTimeMs, this::passUnmatched);
         }
-        boolean isMatched = passMatches(record, key, value, stores, streamTimeMs);
+        boolean isMatched = passMatches(record, key, value, stores);
         if (isMatched || !reach.keeps(side)) {
             return;
         }
@@ -97,13 +97,10 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
         context().forward(new Record<>(key, work.joiner().apply(key, left, right), timestamp));
     }
 
-    private boolean passMatches(
-            Record<@Nullable K, Kept<V>> record, K key, V value, Opened<K, V1, V2, VOther> stores, long streamTimeMs) {
+    private boolean passMatches(Record<@Nullable K, Kept<V>> record, K key, V value, Opened<K, V1, V2, VOther> stores) {
         JoinSide opposite = side.opposite();
         long fromMs = reach.fromMs(side, record.timestamp());
-        if (reach.keeps(opposite)) {
-            fromMs = Math.max(fromMs, reach.firstOpenMs(opposite, streamTimeMs));
-        }
+
         boolean isMatched = false;
         try (WindowStoreIterator<VOther> others =
                 stores.others.find(key, fromMs, reach.toMs(side, record.timestamp()))) {
