@@ -154,7 +154,13 @@ public final class StoredTable<K, V> {
             return;
         }
         RowUpdate<K, V> update = RowUpdate.write(rows, cause.key(), value, timestamp, before);
-        if (update.after().validToMs() != VersionedKeyValueStore.PUT_RETURN_CODE_NOT_PUT) {
+        if (update.after().validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_NOT_PUT) {
+            DroppedRecords.report(
+                    logger,
+                    context,
+                    "timestamp " + timestamp + " is older than the history retention of versioned store "
+                            + store.name());
+        } else {
             updates.send(cause, update);
         }
     }

@@ -78,6 +78,14 @@ final class Scenario implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the metric of dropped records, summed over all tasks. */
+    long dropped() {
+        return driver.metrics().entrySet().stream()
+                .filter(metric -> metric.getKey().name().equals("dropped-records-total"))
+                .mapToLong(metric -> ((Number) metric.getValue().metricValue()).longValue())
+                .sum();
+    }
+
     private static String text(String written) {
         return written.equals("null") ? null : written;
     }

@@ -173,4 +173,16 @@ final class TableScenariosTest {
                     .containsExactly("k=null@1", "k=a@2", "k=null@3", "k=null@4", "k=null@5", "z=null@6");
         }
     }
+
+    @Test
+    void updateOlderThanTheHistoryOfAVersionedTable_isCountedAsDropped() {
+        try (Scenario scenario = new Scenario(builder -> builder.table(
+                        "T", Materialized.as(Stores.inMemoryVersionedKeyValueStore("rows", Duration.ofMillis(10))))
+                .toStream()
+                .to("out"))) {
+            assertThat(scenario.after("T(a,1)@100", "T(a,2)@90", "T(a,3)@89", "T(a,null)@5"))
+                    .containsExactly("a=1@100", "a=2@90");
+            assertThat(scenario.dropped()).isEqualTo(2);
+        }
+    }
 }
