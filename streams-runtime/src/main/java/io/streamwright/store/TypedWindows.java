@@ -11,12 +11,16 @@ import io.streamwright.store.view.StoreIterator;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
+import io.streamwright.topology.ExpiringStore;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.StreamTimeKeeper;
 import io.streamwright.topology.TableStore;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +35,14 @@ import org.slf4j.LoggerFactory;
  * @param <K> the keys
  * @param <V> the values without timestamps
  */
-abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTimeKeeper, TableStore<Windowed<K>, V> {
+abstract class TypedWindows<K, V> extends TypedStore<K, V>
+        implements StreamTimeKeeper, ExpiringStore, TableStore<Windowed<K>, V> {
     private static final Logger LOG = LoggerFactory.getLogger(TypedWindows.class);
 
     private final WindowsSpec spec;
+
+    private final Map<String, Long> retainedByHolder = new HashMap<>();
+    private long retainedFromMs = WindowHeader.NOT_RETAINED;
 
     /** Known when the store is open. */
     private @Nullable WindowLayout layout;
@@ -82,6 +90,12 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
         return new Row.InWindow<>(row, key.window(), windowKey(row.keyBytes().get(), key.window()));
     }
 
+    @Override
+    public void retainFrom(String holder, long timeMs) {
+        retainedByHolder.put(holder, timeMs);
+        retainedFromMs = Collections.min(retainedByHolder.values());
+    }
+
     final WindowLayout layout() {
         return Objects.requireNonNull(layout, "layout of an open store");
     }
@@ -123,6 +137,10 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V> implements StreamTime
         layout().forEachPlace(windowKey, place -> bytes.put(place, row.stored(), row.headersOfDeletion()));
         long changedMs = ground.serdes().layout().timestamp(row.stored(), bytes.currentTimestamp());
         WindowHeader after = header.after(timeMs, changedMs, spec.form().sequenceOf(windowKey));
+        if (timeMs > header.observedMs()) {
+            long fromMs = Math.max(retainedFromMs, layout().firstLiveMs(header));
+            after = after.retainingFrom(fromMs < layout().retentionStartMs(after) ? fromMs : WindowHeader.NOT_RETAINED);
+        }
         if (!after.equals(header)) {
             writtenHeader = after;
             writtenHeaderBytes = after.toBytes();

@@ -1,5 +1,7 @@
 package io.streamwright.store;
 
+import com.google.common.collect.ObjectArrays;
+import com.google.common.primitives.Longs;
 import io.streamwright.log.LogRecord;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
@@ -11,8 +13,11 @@ import io.streamwright.store.window.KeyForm;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param layout how they lie
  */
 record WindowKeys(WindowLayout layout) implements StoreKeys {
+    /** The last header of a changelog record that was written while windows were kept beyond the retention. */
+    private static final String RETAINED_FROM = "streamwright.retainedFrom";
 
     /**
      * Returns the keys of a store, as they lie in it already.
@@ -56,6 +63,15 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
     }
 
     @Override
+    public Header[] headers(TransactionalStore store, Overlay.Write write, ValueLayout values) {
+        Header[] ofRow = StoreKeys.super.headers(store, write, values);
+        long fromMs = WindowHeader.retainedFromMs(store.get(WindowHeader.KEY));
+        return fromMs == WindowHeader.NOT_RETAINED
+                ? ofRow
+                : ObjectArrays.concat(ofRow, new RecordHeader(RETAINED_FROM, Longs.toByteArray(fromMs)));
+    }
+
+    @Override
     public Optional<KeyRange> leftBehind(TransactionalStore store) {
         Overlay changes = store.committing();
         Overlay.Write write = changes == null ? null : changes.find(WindowHeader.KEY);
@@ -83,7 +99,8 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
             byte[] key = record.key();
             if (key != null) {
                 int sequence = Math.max(after.sequence(), form.sequenceOf(key));
-                after = after.after(form.timeOf(key), record.timestamp(), sequence);
+                after = after.after(form.timeOf(key), record.timestamp(), sequence)
+                        .retainingFrom(retainedFromMs(record.headers()));
             }
         }
         WindowHeader reached = after;
@@ -101,10 +118,21 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
             byte[] key = record.key();
             byte[] value = record.value();
             if (key != null && layout.spec().form().timeOf(key) >= firstLiveMs) {
-                byte[] stored = value == null ? null : values.encode(value, record.timestamp(), record.headers());
+                byte[] stored =
+                        value == null ? null : values.encode(value, record.timestamp(), rowHeaders(record.headers()));
                 layout.forEachPlace(key, place -> receiver.accept(place, stored));
             }
         }
         receiver.accept(WindowHeader.KEY, reached.toBytes());
+    }
+
+    private static long retainedFromMs(Header[] logged) {
+        return logged.length > 0 && logged[logged.length - 1].key().equals(RETAINED_FROM)
+                ? Longs.fromByteArray(logged[logged.length - 1].value())
+                : WindowHeader.NOT_RETAINED;
+    }
+
+    private static Header[] rowHeaders(Header[] logged) {
+        return retainedFromMs(logged) == WindowHeader.NOT_RETAINED ? logged : Arrays.copyOf(logged, logged.length - 1);
     }
 }

@@ -19,9 +19,18 @@ import org.jspecify.annotations.Nullable;
  * @param segmentIntervalMs the segments' length that the store was made with
  * @param form how its keys are written
  * @param order in which it was made
+ * @param retainedFromMs the earliest time that is kept beyond the retention, or {@link #NOT_RETAINED}, which is not stored
  */
 public record WindowHeader(
-        long observedMs, long newestMs, int sequence, long segmentIntervalMs, KeyForm form, WindowLayout.Order order) {
+        long observedMs,
+        long newestMs,
+        int sequence,
+        long segmentIntervalMs,
+        KeyForm form,
+        WindowLayout.Order order,
+        long retainedFromMs) {
+    /** The retention alone decides when windows expire. */
+    public static final long NOT_RETAINED = Long.MAX_VALUE;
 
     /** Where it lies: behind all windows. */
     public static final Bytes KEY = Bytes.wrap(new byte[] {(byte) 0xFF});
@@ -33,7 +42,7 @@ public record WindowHeader(
 
     /** Returns what a new store begins with. */
     static WindowHeader fresh(long segmentIntervalMs, KeyForm form, WindowLayout.Order order) {
-        return new WindowHeader(NONE_MS, NONE_MS, 0, segmentIntervalMs, form, order);
+        return new WindowHeader(NONE_MS, NONE_MS, 0, segmentIntervalMs, form, order, NOT_RETAINED);
     }
 
     /**
@@ -52,7 +61,15 @@ public record WindowHeader(
                 bytes.getInt(),
                 bytes.getLong(),
                 constant(FORMS, KeyForm::code, bytes.get()),
-                constant(ORDERS, WindowLayout.Order::code, bytes.get()));
+                constant(ORDERS, WindowLayout.Order::code, bytes.get()),
+                retainedFromMs(stored));
+    }
+
+    /** Reads only {@link #retainedFromMs()} of a stored header. */
+    public static long retainedFromMs(byte @Nullable [] stored) {
+        return stored == null || stored.length == SIZE
+                ? NOT_RETAINED
+                : ByteBuffer.wrap(stored).getLong(SIZE);
     }
 
     private static <E> E constant(List<E> values, ToIntFunction<E> code, byte stored) {
@@ -67,14 +84,14 @@ public record WindowHeader(
 
     /** Returns the stored bytes. */
     public byte[] toBytes() {
-        return ByteBuffer.allocate(SIZE)
+        ByteBuffer bytes = ByteBuffer.allocate(retainedFromMs == NOT_RETAINED ? SIZE : SIZE + Long.BYTES)
                 .putLong(observedMs)
                 .putLong(newestMs)
                 .putInt(sequence)
                 .putLong(segmentIntervalMs)
                 .put((byte) form.code())
-                .put((byte) order.code())
-                .array();
+                .put((byte) order.code());
+        return (bytes.hasRemaining() ? bytes.putLong(retainedFromMs) : bytes).array();
     }
 
     /**
@@ -91,16 +108,24 @@ public record WindowHeader(
                 newSequence,
                 segmentIntervalMs,
                 form,
-                order);
+                order,
+                retainedFromMs);
     }
 
     /** Returns the same with another number of the last value. */
     public WindowHeader withSequence(int newSequence) {
-        return new WindowHeader(observedMs, newestMs, newSequence, segmentIntervalMs, form, order);
+        return new WindowHeader(observedMs, newestMs, newSequence, segmentIntervalMs, form, order, retainedFromMs);
     }
 
     /** Returns the number of the next value that is kept beside others. */
     public int nextSequence() {
         return (sequence + 1) & Integer.MAX_VALUE;
+    }
+
+    /** Returns this header with another {@link #retainedFromMs()}. */
+    public WindowHeader retainingFrom(long timeMs) {
+        return timeMs == retainedFromMs
+                ? this
+                : new WindowHeader(observedMs, newestMs, sequence, segmentIntervalMs, form, order, timeMs);
     }
 }

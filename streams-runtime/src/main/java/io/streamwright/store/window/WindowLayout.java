@@ -140,6 +140,11 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
 
     /** Returns the earliest time of a window that is not left behind. */
     public long firstLiveMs(WindowHeader header) {
+        return Math.min(header.retainedFromMs(), retentionStartMs(header));
+    }
+
+    /** Returns the earliest time of a window within the retention. */
+    public long retentionStartMs(WindowHeader header) {
         return Math.max(0, header.observedMs() - spec.retentionMs() + 1);
     }
 
