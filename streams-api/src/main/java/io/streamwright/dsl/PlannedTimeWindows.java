@@ -7,6 +7,7 @@ import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.operator.window.AggregateWindows;
 import io.streamwright.dsl.operator.window.DefaultWindowedSerde;
 import io.streamwright.dsl.operator.window.Windowing;
+import io.streamwright.dsl.operator.window.WindowingDeserializer;
 import io.streamwright.dsl.settings.SerdePair;
 import io.streamwright.dsl.settings.WindowSpan;
 import io.streamwright.dsl.settings.WindowedSettings;
@@ -18,8 +19,8 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
 import io.streamwright.kstream.Reducer;
 import io.streamwright.kstream.TimeWindowedKStream;
+import io.streamwright.kstream.TimeWindowedSerializer;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.kstream.WindowedSerdes;
 import io.streamwright.state.WindowStore;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
@@ -110,8 +111,10 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
     /** Returns the serde of the windows of a key. */
     static <K extends @Nullable Object> Serde<Windowed<K>> windowed(@Nullable Serde<K> key, Windowing windowing) {
         return key == null
-                ? DefaultWindowedSerde.ofWindows(windowing.sizeMs())
-                : new WindowedSerdes.TimeWindowedSerde<>(key, windowing.sizeMs());
+                ? DefaultWindowedSerde.ofWindows(windowing)
+                : Serdes.serdeFrom(
+                        new TimeWindowedSerializer<>(key.serializer()),
+                        new WindowingDeserializer<>(key.deserializer(), windowing));
     }
 
     @Override

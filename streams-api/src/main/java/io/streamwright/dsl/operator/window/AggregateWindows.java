@@ -11,6 +11,7 @@ import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.ExpiringStore;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +34,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     private final EmitStrategy.StrategyType emission;
     private final AggregateStep<K, V, A> adding;
     private final TableRole role;
-    private @Nullable Opened<K, V, A> opened;
+    private @Nullable WindowRows<K, V, A> rows;
     /** Highest timestamp of a record that came here, or to another operator with the same store; -1 before the first. */
     private long observedMs;
 
@@ -62,8 +63,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     @Override
     public void init(ProcessorContext<Windowed<K>, Change<A>> context) {
         super.init(context);
-        WindowRows<K, V, A> rows = new WindowRows<>(context, role, adding, emission);
-        opened = new Opened<>(rows, new ClosedWindows<>(windowing, rows.store(), context));
+        rows = new WindowRows<>(context, role, windowing, adding, emission);
         observedMs = StreamTime.in(rows.store());
     }
 
@@ -75,32 +75,29 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
             DroppedRecords.report(logger, context(), Objects.requireNonNullElse(refusal, "the record has no key"));
             return;
         }
-        Opened<K, V, A> current = Objects.requireNonNull(opened, "store of an aggregation");
+        WindowRows<K, V, A> current = Objects.requireNonNull(rows, "store of an aggregation");
         if (role.delivery() == TableRole.Delivery.HANDED_OVER) {
             // Windows that several streams share close once: the store lets them go by the time of them all.
-            observedMs = Math.max(observedMs, StreamTime.in(current.rows.store()));
+            observedMs = Math.max(observedMs, StreamTime.in(current.store()));
         }
         long observedBeforeMs = observedMs;
         observedMs = Math.max(observedMs, record.timestamp());
         if (emission == EmitStrategy.StrategyType.ON_WINDOW_CLOSE && observedMs > observedBeforeMs) {
             // Before the record moves the store's time, which may leave the closed windows behind.
-            current.closed.emit(observedMs);
+            current.emitClosed(observedMs);
         }
-        windowing.add(record.withKey(key), current.rows, observedMs - windowing.graceMs());
+        long closeMs = observedMs - windowing.graceMs();
+        if (!windowing.isUniform() && current.store() instanceof ExpiringStore store) {
+            // The retention is derived from the nominal size, which a window may exceed.
+            store.retainFrom(current.store().name(), windowing.firstStartEndingAfter(closeMs));
+        }
+        windowing.add(record.withKey(key), current, closeMs);
     }
 
     @Override
     public void emitPending() {
-        if (opened != null) {
-            opened.rows.emitPending();
+        if (rows != null) {
+            rows.emitPending();
         }
     }
-
-    /**
-     * What an open processor works with. Immutable; what it holds has owners of its own.
-     *
-     * @param rows the windows
-     * @param closed passes on final results
-     */
-    private record Opened<K, V extends @Nullable Object, A>(WindowRows<K, V, A> rows, ClosedWindows<K, A> closed) {}
 }

@@ -2,6 +2,7 @@ package io.streamwright.dsl.operator.window;
 
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.Change;
+import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
@@ -26,6 +27,9 @@ final class ClosedWindows<K, A> {
     private final ProcessorContext<Windowed<K>, Change<A>> context;
     private final Closings closings;
 
+    /** For windows of varying length: a lower bound for the ends of the open ones. */
+    private long earliestEndMs = Long.MIN_VALUE;
+
     ClosedWindows(
             Windowing windowing, TimestampedWindowStore<K, A> store, ProcessorContext<Windowed<K>, Change<A>> context) {
         this.windowing = windowing;
@@ -46,6 +50,14 @@ final class ClosedWindows<K, A> {
             return;
         }
         closings.reach(closeMs);
+        if (windowing.isUniform()) {
+            emitByStart(closedMs, closeMs);
+        } else if (earliestEndMs <= closeMs) {
+            emitByEnd(closedMs, closeMs);
+        }
+    }
+
+    private void emitByStart(long closedMs, long closeMs) {
         long lastStartMs = closeMs - windowing.openMs();
         long firstStartMs =
                 closedMs == OperatorNotes.NONE_CLOSED_MS ? 0 : Math.max(0, closedMs - windowing.openMs() + 1);
@@ -56,9 +68,34 @@ final class ClosedWindows<K, A> {
         try (KeyValueIterator<Windowed<K>, ValueAndTimestamp<A>> closed = store.fetchAll(firstStartMs, lastStartMs)) {
             while (closed.hasNext()) {
                 KeyValue<Windowed<K>, ValueAndTimestamp<A>> window = closed.next();
-                context.forward(
-                        new Record<>(window.key, new Change<>(window.value.value(), null), window.value.timestamp()));
+                forward(window.key, window.value);
             }
         }
+    }
+
+    private void emitByEnd(long closedMs, long closeMs) {
+        long nextEndMs = Long.MAX_VALUE;
+        try (KeyValueIterator<Windowed<K>, ValueAndTimestamp<A>> rows =
+                store.fetchAll(windowing.firstStartEndingAfter(closedMs), Long.MAX_VALUE)) {
+            while (rows.hasNext()) {
+                KeyValue<Windowed<K>, ValueAndTimestamp<A>> row = rows.next();
+                Window window = windowing.startingAt(row.key.window().start());
+                if (window.end() > closeMs) {
+                    nextEndMs = Math.min(nextEndMs, window.end());
+                } else if (window.end() > closedMs) {
+                    forward(new Windowed<>(row.key.key(), window), row.value);
+                }
+            }
+        }
+        earliestEndMs = nextEndMs;
+    }
+
+    private void forward(Windowed<K> key, ValueAndTimestamp<A> row) {
+        context.forward(new Record<>(key, new Change<>(row.value(), null), row.timestamp()));
+    }
+
+    /** Notes that an open window was written. */
+    void written(Window window) {
+        earliestEndMs = Math.min(earliestEndMs, window.end());
     }
 }

@@ -2,7 +2,6 @@ package io.streamwright.dsl.operator.window;
 
 import io.streamwright.kstream.SessionWindowedDeserializer;
 import io.streamwright.kstream.SessionWindowedSerializer;
-import io.streamwright.kstream.TimeWindowedDeserializer;
 import io.streamwright.kstream.TimeWindowedSerializer;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.WindowedSerializer;
@@ -36,14 +35,10 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
         this.deserializer = new Reading<>(reading);
     }
 
-    /**
-     * Makes a serde of keys in windows of time.
-     *
-     * @param windowSizeMs size of the windows
-     */
-    public static <K> DefaultWindowedSerde<K> ofWindows(long windowSizeMs) {
+    /** Makes a serde of keys in time windows. */
+    public static <K> DefaultWindowedSerde<K> ofWindows(Windowing windowing) {
         return new DefaultWindowedSerde<>(
-                TimeWindowedSerializer::new, keys -> new TimeWindowedDeserializer<>(keys, windowSizeMs));
+                TimeWindowedSerializer::new, keys -> new WindowingDeserializer<>(keys, windowing));
     }
 
     /** Makes a serde of keys in sessions. */

@@ -59,6 +59,25 @@ record FixedWindowing(Windows<?> windows) implements Windowing {
     }
 
     @Override
+    public boolean isUniform() {
+        return windows instanceof TimeWindows || windows instanceof UnlimitedWindows;
+    }
+
+    @Override
+    public Window startingAt(long startMs) {
+        Window window = windows.windowsFor(startMs).get(startMs);
+        return window != null ? window : Windowing.super.startingAt(startMs);
+    }
+
+    @Override
+    public long firstStartEndingAfter(long timeMs) {
+        if (isUniform() || timeMs <= 0) {
+            return Windowing.super.firstStartEndingAfter(timeMs);
+        }
+        return windows.windowsFor(timeMs).keySet().stream().reduce(timeMs, Math::min);
+    }
+
+    @Override
     public boolean isAnyStartBetween(long firstMs, long lastMs) {
         return windows.windowsFor(lastMs).keySet().stream().anyMatch(start -> start >= firstMs);
     }

@@ -39,10 +39,12 @@ final class WindowRows<K, V extends @Nullable Object, A> {
     private final TableUpdates<Windowed<K>, A> updates;
     private final AggregateStep<K, V, A> adding;
     private final boolean passesOnChanges;
+    private final ClosedWindows<K, A> closed;
 
     WindowRows(
             ProcessorContext<Windowed<K>, Change<A>> context,
             TableRole role,
+            Windowing windowing,
             AggregateStep<K, V, A> adding,
             EmitStrategy.StrategyType emission) {
         this.context = context;
@@ -50,6 +52,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         this.rows = RowsOf.serialized(store);
         this.updates = TableUpdates.of(context, role);
         this.adding = adding;
+        this.closed = new ClosedWindows<>(windowing, store, context);
         this.passesOnChanges = emission == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;
         role.heldBack().ifPresent(heldBack -> updates.enter(heldBack, store));
     }
@@ -96,6 +99,8 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         RowUpdate<Windowed<K>, A> update = RowUpdate.write(rows, key, after, timestamp, before);
         if (passesOnChanges) {
             updates.send(cause.withKey(key), update);
+        } else {
+            closed.written(key.window());
         }
     }
 
@@ -106,6 +111,11 @@ final class WindowRows<K, V extends @Nullable Object, A> {
                 context,
                 window + " is closed: timestamp=" + record.timestamp() + ", and stream time less the grace period is "
                         + closeMs);
+    }
+
+    /** Emits the final results of the windows that have closed since the last call. */
+    void emitClosed(long streamTimeMs) {
+        closed.emit(streamTimeMs);
     }
 
     void emitPending() {

@@ -1,6 +1,8 @@
 package io.streamwright.dsl.operator.window;
 
 import io.streamwright.kstream.SlidingWindows;
+import io.streamwright.kstream.TimeWindow;
+import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windows;
 import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,21 @@ public sealed interface Windowing permits FixedWindowing, SlidingWindowing {
 
     /** Returns from which moment after its start on a window takes no more records, beside the grace period, in ms. */
     long openMs();
+
+    /** Returns whether all windows have {@link #sizeMs()}. User-defined windows, such as calendar days, need not. */
+    default boolean isUniform() {
+        return true;
+    }
+
+    /** Returns the window with a start. Serialized keys do not hold the end. */
+    default Window startingAt(long startMs) {
+        return TimeWindow.ofSize(startMs, sizeMs());
+    }
+
+    /** Returns a lower bound for the starts of the windows that end after a time. */
+    default long firstStartEndingAfter(long timeMs) {
+        return Math.max(0, Math.max(0, timeMs) - sizeMs() + 1);
+    }
 
     /** Returns whether a window may start in a range of times, both ends inside. */
     boolean isAnyStartBetween(long firstMs, long lastMs);
