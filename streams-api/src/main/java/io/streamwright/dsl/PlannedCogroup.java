@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.AggregateStream;
 import io.streamwright.dsl.operator.TableRole;
+import io.streamwright.dsl.operator.WindowClosing;
 import io.streamwright.dsl.operator.window.Windowing;
 import io.streamwright.dsl.plan.Cogroup;
 import io.streamwright.dsl.plan.Effect;
@@ -33,7 +34,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.utils.Bytes;
@@ -88,7 +89,7 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
                 settings.givenName(),
                 storeName -> settings.in(storeName, settings.serdes()),
                 settings.serdes(),
-                OptionalLong.empty(),
+                Optional.empty(),
                 (aggregator, role) -> AggregateStream.aggregating(initializer, aggregator, role));
     }
 
@@ -114,7 +115,7 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
      * @param givenStore the store's name; null to have one generated
      * @param keeping says how the aggregates are kept in a store of a name
      * @param known serdes of the result
-     * @param graceMs how long windows take records after their end; empty if there are no windows
+     * @param closing when windows close; empty if there are no windows
      * @param work makes the processors that aggregate one stream
      */
     <KR extends @Nullable Object> KTable<KR, VOut> aggregate(
@@ -122,7 +123,7 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
             @Nullable String givenStore,
             Function<String, Materialization> keeping,
             SerdePair<KR, VOut> known,
-            OptionalLong graceMs,
+            Optional<WindowClosing> closing,
             BiFunction<Aggregator<? super K, Object, VOut>, TableRole, ProcessorSupplier<?, ?, ?, ?>> work) {
         String given = new NamedSettings(requireNonNull(named, "named")).name();
         String storeName = givenStore != null ? givenStore : recorder.storeName(AGGREGATE);
@@ -140,7 +141,7 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
                     .id());
         }
         String merge = recorder.nodeName(NamedSettings.suffixed(given, "-cogroup-merge"), MERGE);
-        Cogroup table = recorder.add(id -> new Cogroup(id, merge, steps, store, graceMs));
+        Cogroup table = recorder.add(id -> new Cogroup(id, merge, steps, store, closing));
         return new PlannedTable<>(recorder, table.id(), known, givenStore);
     }
 

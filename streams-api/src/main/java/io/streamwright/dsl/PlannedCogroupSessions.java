@@ -17,7 +17,7 @@ import io.streamwright.kstream.SessionWindowedCogroupedKStream;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.state.SessionStore;
-import java.util.OptionalLong;
+import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ record PlannedCogroupSessions<K extends @Nullable Object, V extends @Nullable Ob
                 storeName ->
                         settings.in(storeName, known, windows, emission).inWindows(PlannedSessions.definition(windows)),
                 new SerdePair<>(PlannedSessions.windowed(known.key()), known.value()),
-                OptionalLong.of(PlannedSessions.graceMs(windows)),
+                Optional.of(PlannedSessions.closing(windows, emission)),
                 (aggregator, role) -> AggregateSessions.aggregating(
                         windows, emission, merge, AggregateStep.adding(aggregator), role));
     }

@@ -15,7 +15,7 @@ import io.streamwright.kstream.Named;
 import io.streamwright.kstream.TimeWindowedCogroupedKStream;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.state.WindowStore;
-import java.util.OptionalLong;
+import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ record PlannedCogroupWindows<K extends @Nullable Object, V extends @Nullable Obj
                 storeName -> settings.in(storeName, known, PlannedTimeWindows.span(windowing), emission)
                         .inWindows(windowing.definition()),
                 new SerdePair<>(PlannedTimeWindows.windowed(known.key(), windowing), known.value()),
-                OptionalLong.of(windowing.graceMs()),
+                Optional.of(PlannedTimeWindows.closing(windowing, emission)),
                 (aggregator, role) -> AggregateWindows.aggregating(
                         windowing, emission, AggregateStep.adding(initializer, aggregator), role));
     }

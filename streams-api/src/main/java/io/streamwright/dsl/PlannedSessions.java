@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.math.LongMath;
 import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.TableOperation;
+import io.streamwright.dsl.operator.WindowClosing;
 import io.streamwright.dsl.operator.window.AggregateSessions;
 import io.streamwright.dsl.operator.window.DefaultWindowedSerde;
 import io.streamwright.dsl.operator.window.SessionMerge;
@@ -116,13 +117,16 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
                 storeName -> settings.in(storeName, known, windows, emission).inWindows(definition(windows)),
                 new SerdePair<>(windowed(known.key()), known.value()),
                 TableOperation.inWindows(
-                        graceMs(windows),
+                        closing(windows, emission),
                         role -> AggregateSessions.aggregating(windows, emission, merge, adding, role)));
     }
 
-    /** Returns how long sessions take records after their end. */
-    static long graceMs(SessionWindows windows) {
-        return LongMath.saturatedAdd(windows.inactivityGap(), windows.gracePeriodMs());
+    static WindowClosing closing(SessionWindows windows, EmitStrategy emission) {
+        return new WindowClosing(
+                LongMath.saturatedAdd(windows.inactivityGap(), windows.gracePeriodMs()),
+                true,
+                emission.type() == EmitStrategy.StrategyType.ON_WINDOW_CLOSE,
+                timeMs -> timeMs + 1);
     }
 
     /** As {@code Windowing.definition()}. */

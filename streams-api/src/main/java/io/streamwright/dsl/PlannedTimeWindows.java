@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.TableOperation;
+import io.streamwright.dsl.operator.WindowClosing;
 import io.streamwright.dsl.operator.window.AggregateWindows;
 import io.streamwright.dsl.operator.window.DefaultWindowedSerde;
 import io.streamwright.dsl.operator.window.Windowing;
@@ -99,7 +100,16 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
                         settings.in(storeName, known, span(windowing), emission).inWindows(windowing.definition()),
                 new SerdePair<>(windowed(known.key(), windowing), known.value()),
                 TableOperation.inWindows(
-                        windowing.graceMs(), role -> AggregateWindows.aggregating(windowing, emission, adding, role)));
+                        closing(windowing, emission),
+                        role -> AggregateWindows.aggregating(windowing, emission, adding, role)));
+    }
+
+    static WindowClosing closing(Windowing windowing, EmitStrategy emission) {
+        return new WindowClosing(
+                windowing.graceMs(),
+                windowing.isSliding(),
+                emission.type() == EmitStrategy.StrategyType.ON_WINDOW_CLOSE,
+                windowing::firstStartEndingAfter);
     }
 
     /** Returns how long windows have to be kept. */

@@ -1,5 +1,7 @@
 package io.streamwright.topology;
 
+import io.streamwright.processor.StateStore;
+
 /**
  * A context that takes down what operators tell their task, beside what they forward.
  *
@@ -20,4 +22,7 @@ public interface OperatorNotes {
 
     /** The final results of windows that close up to a time were passed on. */
     void closed(String store, long closeMs);
+
+    /** Returns a store of the task without a connection to it, which would show in the topology's description. */
+    StateStore taskStore(String name);
 }

@@ -185,6 +185,11 @@ final class NodeContext
     }
 
     @Override
+    public StateStore taskStore(String name) {
+        return task.store(name);
+    }
+
+    @Override
     public File stateDir() {
         return task.environment().stateDirectory();
     }

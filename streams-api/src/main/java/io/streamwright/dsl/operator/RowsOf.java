@@ -3,6 +3,7 @@ package io.streamwright.dsl.operator;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.state.KeepsHeaders;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.TableStore;
 
 /** Where operators find the rows of a table. Thread-safe: holds nothing. */
@@ -18,8 +19,17 @@ public final class RowsOf {
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"
     }) // as getStateStore: the program knows what it built
     public static <S extends StateStore> S table(ProcessingContext context, String store) {
-        StateStore kept = context.getStateStore(store);
-        return (S) (kept instanceof KeepsHeaders keeping ? keeping.withoutHeaders() : kept);
+        return (S) withoutHeaders(context.getStateStore(store));
+    }
+
+    /** Returns the store of a table further upstream in the same task. */
+    public static StateStore upstream(ProcessingContext context, String store) {
+        return withoutHeaders(
+                context instanceof OperatorNotes notes ? notes.taskStore(store) : context.getStateStore(store));
+    }
+
+    private static StateStore withoutHeaders(StateStore store) {
+        return store instanceof KeepsHeaders keeping ? keeping.withoutHeaders() : store;
     }
 
     /** Returns the serialized rows of a table's store. */

@@ -1,7 +1,7 @@
 package io.streamwright.dsl.operator;
 
 import io.streamwright.processor.api.ProcessorSupplier;
-import java.util.OptionalLong;
+import java.util.Optional;
 
 /**
  * A table operator before its role is known. Immutable.
@@ -15,18 +15,18 @@ public interface TableOperation {
     /** Returns the processors that do the work in this role. */
     ProcessorSupplier<?, ?, ?, ?> inRole(TableRole role);
 
-    /** Returns how long, in ms, windows take records after their end, if it is this operator that puts records into windows. */
-    default OptionalLong graceMs() {
-        return OptionalLong.empty();
+    /** Returns when windows close, if this operator is a windowed aggregation. */
+    default Optional<WindowClosing> closing() {
+        return Optional.empty();
     }
 
     /**
      * Says that an operator puts records into windows.
      *
-     * @param graceMs how long windows take records after their end
+     * @param closing when they close
      * @param operation the operator
      */
-    static TableOperation inWindows(long graceMs, TableOperation operation) {
+    static TableOperation inWindows(WindowClosing closing, TableOperation operation) {
         return new TableOperation() {
             @Override
             public ProcessorSupplier<?, ?, ?, ?> inRole(TableRole role) {
@@ -34,8 +34,8 @@ public interface TableOperation {
             }
 
             @Override
-            public OptionalLong graceMs() {
-                return OptionalLong.of(graceMs);
+            public Optional<WindowClosing> closing() {
+                return Optional.of(closing);
             }
         };
     }

@@ -1,10 +1,10 @@
 package io.streamwright.dsl.plan;
 
 import io.streamwright.dsl.operator.TableOperation;
+import io.streamwright.dsl.operator.WindowClosing;
 import io.streamwright.dsl.settings.Materialization;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Aggregates records or rows by key; always kept. Immutable.
@@ -34,8 +34,8 @@ public record Aggregation(int id, String name, List<Integer> parents, TableOpera
     }
 
     @Override
-    public OptionalLong graceMs() {
-        return operation.graceMs();
+    public Optional<WindowClosing> closing() {
+        return operation.closing();
     }
 
     @Override

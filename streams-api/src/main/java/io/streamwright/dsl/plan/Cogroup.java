@@ -1,9 +1,9 @@
 package io.streamwright.dsl.plan;
 
+import io.streamwright.dsl.operator.WindowClosing;
 import io.streamwright.dsl.settings.Materialization;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Passes on the updates of several steps that aggregate into one store; always kept. Immutable.
@@ -12,9 +12,10 @@ import java.util.OptionalLong;
  * @param name the node's name
  * @param parents the steps that aggregate, one for each stream
  * @param store how the aggregates are kept
- * @param graceMs how long windows take records after their end; empty if there are no windows
+ * @param closing when windows close; empty if there are no windows
  */
-public record Cogroup(int id, String name, List<Integer> parents, Materialization store, OptionalLong graceMs)
+public record Cogroup(
+        int id, String name, List<Integer> parents, Materialization store, Optional<WindowClosing> closing)
         implements TableNode {
 
     /** Copies the parents. */
@@ -24,7 +25,7 @@ public record Cogroup(int id, String name, List<Integer> parents, Materializatio
 
     @Override
     public Cogroup withParents(List<Integer> newParents) {
-        return new Cogroup(id, name, newParents, store, graceMs);
+        return new Cogroup(id, name, newParents, store, closing);
     }
 
     @Override

@@ -35,6 +35,11 @@ public sealed interface PlanNode
         return OldValueDemand.NONE;
     }
 
+    /** Returns whether the node's output comes from a topic, not from a direct call by a parent. */
+    default boolean readsTopic() {
+        return parents().isEmpty() || this instanceof Repartition || this instanceof ForeignKeyJoin;
+    }
+
     /** Returns the same below other parents. */
     PlanNode withParents(List<Integer> newParents);
 

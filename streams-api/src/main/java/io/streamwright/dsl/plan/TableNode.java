@@ -1,8 +1,8 @@
 package io.streamwright.dsl.plan;
 
+import io.streamwright.dsl.operator.WindowClosing;
 import io.streamwright.dsl.settings.Materialization;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** A node whose output is a table. Immutable. */
 public sealed interface TableNode extends PlanNode
@@ -16,8 +16,8 @@ public sealed interface TableNode extends PlanNode
         return Optional.empty();
     }
 
-    /** Returns how long, in ms, windows take records after their end, if it is this node that puts records into windows. */
-    default OptionalLong graceMs() {
-        return OptionalLong.empty();
+    /** Returns when windows close, if this node is a windowed aggregation. */
+    default Optional<WindowClosing> closing() {
+        return Optional.empty();
     }
 }

@@ -23,8 +23,8 @@ public final class WindowGrace {
     }
 
     private static long of(Plan plan, PlanNode node, String below) {
-        if (node instanceof TableNode aggregation && aggregation.graceMs().isPresent()) {
-            return aggregation.graceMs().getAsLong();
+        if (node instanceof TableNode aggregation && aggregation.closing().isPresent()) {
+            return aggregation.closing().get().graceMs();
         }
         String way = node.name() + below;
         if (node.parents().isEmpty()) {

@@ -1,0 +1,43 @@
+package io.streamwright.dsl.operator;
+
+import io.streamwright.processor.api.ProcessingContext;
+import io.streamwright.topology.TimeOrderedBuffer;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The operators of a task that decide which windows can still be updated at a point of the topology.
+ *
+ * <p>Progress is the <em>settled end</em>: no update will arrive for a window that ends at or before it. It ignores cached updates, so
+ * read it only while upstream caches are empty: in {@code init} and {@code emitPending}.
+ *
+ * @param aggregations the windowed aggregations that feed this point
+ * @param buffers the stores of the suppressions on the way
+ * @param hasOtherInput whether updates also come from an input whose progress is unknown, such as a topic
+ * @param hasSeveralPaths whether a join or merge is on the way
+ */
+public record UpstreamWindows(
+        List<WindowedTable> aggregations, List<String> buffers, boolean hasOtherInput, boolean hasSeveralPaths) {
+    /** Copies the lists. */
+    public UpstreamWindows {
+        aggregations = List.copyOf(aggregations);
+        buffers = List.copyOf(buffers);
+    }
+
+    /** Returns the settled end of all buffers and the selected aggregations; {@link Long#MAX_VALUE} if none limits it. */
+    public long settledEndMs(ProcessingContext context, Predicate<WindowedTable> selected) {
+        long endMs = Long.MAX_VALUE;
+        for (WindowedTable aggregation : aggregations) {
+            if (selected.test(aggregation)) {
+                endMs = Math.min(endMs, aggregation.closedEndMs(context));
+            }
+        }
+        for (String name : buffers) {
+            // An update is buffered under its window's end or its timestamp, which is not after the end.
+            if (RowsOf.upstream(context, name) instanceof TimeOrderedBuffer<?, ?> buffer && buffer.records() > 0) {
+                endMs = Math.min(endMs, buffer.firstTimeMs() - 1);
+            }
+        }
+        return endMs;
+    }
+}
