@@ -4,6 +4,7 @@ import io.streamwright.Topology;
 import io.streamwright.dsl.operator.SourceTable;
 import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.operator.TableRole;
+import io.streamwright.dsl.operator.UpstreamWindows;
 import io.streamwright.dsl.operator.cogroup.MergeUpdates;
 import io.streamwright.dsl.operator.join.JoinStreamTable;
 import io.streamwright.dsl.operator.join.JoinTables;
@@ -42,6 +43,7 @@ import io.streamwright.dsl.rewrite.Optimization;
 import io.streamwright.dsl.rewrite.Rewriting;
 import io.streamwright.dsl.rewrite.TableLookups;
 import io.streamwright.dsl.rewrite.TableRoles;
+import io.streamwright.dsl.rewrite.WindowLineage;
 import io.streamwright.dsl.settings.Consumption;
 import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.dsl.settings.SerdePair;
@@ -153,6 +155,9 @@ final class Lowering implements PlanNode.Cases {
             graph.addFixedKeyProcessor(node.name(), fixedKey.supplier(), plan.parentNames(node));
         } else if (node.work() instanceof StepWork.FreeKey freeKey) {
             addStored(node.name(), freeKey.supplier(), shared.of(node), plan.parentNames(node));
+        } else if (node.work() instanceof StepWork.Cogrouped cogrouped) {
+            TableRole role = roles.roleSharing(cogrouped.store());
+            addStored(node.name(), cogrouped.operation().inRole(role), shared.of(node), plan.parentNames(node));
         }
         if (!node.stores().isEmpty()) {
             graph.connect(node.name(), node.stores());
@@ -201,7 +206,8 @@ final class Lowering implements PlanNode.Cases {
     @Override
     public void suppression(Suppression node) {
         List<StoreBuilder<?>> buffer = List.of(node.buffer().get());
-        addStored(node.name(), SuppressTable.by(node.rule()), buffer, plan.parentNames(node));
+        UpstreamWindows upstream = WindowLineage.of(plan, node.parents().get(0));
+        addStored(node.name(), SuppressTable.by(node.rule(), upstream), buffer, plan.parentNames(node));
     }
 
     @Override

@@ -130,12 +130,12 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
         Materialization store = keeping.apply(storeName);
         List<Integer> origins = new ArrayList<>();
         streams.keySet().forEach(stream -> origins.add(origin(stream, topicPrefix(storeName, origins.size()))));
-        TableRole role = TableRole.sharing(storeName, store.timeToLiveMs());
+
         List<Integer> steps = new ArrayList<>();
         for (Aggregator<? super K, Object, VOut> aggregator : streams.values()) {
             int index = steps.size();
             String name = recorder.nodeName(NamedSettings.suffixed(given, "-cogroup-agg-" + index), AGGREGATE);
-            StepWork step = new StepWork.FreeKey(work.apply(aggregator, role));
+            StepWork step = new StepWork.Cogrouped(role -> work.apply(aggregator, role), store);
             List<Integer> parent = List.of(origins.get(index));
             steps.add(recorder.add(id -> new StreamStep(id, name, parent, Effect.OPAQUE, step, List.of()))
                     .id());

@@ -12,6 +12,7 @@ import java.util.OptionalLong;
  * @param heldBack where joins find what the table holds back; empty if no join looks up its rows
  * @param ofVersions whether the table that it is made of is versioned
  * @param timeToLiveMs how long rows of a kept table stay that are not updated; empty: until they are deleted
+ * @param needsFinalWindows whether a downstream operator relies on closed windows never changing
  */
 public record TableRole(
         Optional<String> store,
@@ -19,7 +20,8 @@ public record TableRole(
         boolean sendsOldValues,
         Optional<HeldBack> heldBack,
         boolean ofVersions,
-        OptionalLong timeToLiveMs) {
+        OptionalLong timeToLiveMs,
+        boolean needsFinalWindows) {
 
     /** When updates of a kept table are passed on. */
     public enum Delivery {
@@ -43,11 +45,19 @@ public record TableRole(
                 sendsOldValues,
                 Optional.empty(),
                 false,
-                OptionalLong.empty());
+                OptionalLong.empty(),
+                false);
     }
 
     /** The role of one of several operators that share a store, and a later one that passes on their updates. */
-    public static TableRole sharing(String store, OptionalLong timeToLiveMs) {
-        return new TableRole(Optional.of(store), Delivery.HANDED_OVER, true, Optional.empty(), false, timeToLiveMs);
+    public static TableRole sharing(String store, OptionalLong timeToLiveMs, boolean needsFinalWindows) {
+        return new TableRole(
+                Optional.of(store),
+                Delivery.HANDED_OVER,
+                true,
+                Optional.empty(),
+                false,
+                timeToLiveMs,
+                needsFinalWindows);
     }
 }

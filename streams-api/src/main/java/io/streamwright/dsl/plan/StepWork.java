@@ -1,5 +1,7 @@
 package io.streamwright.dsl.plan;
 
+import io.streamwright.dsl.operator.TableOperation;
+import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.ProcessorSupplier;
 
@@ -19,4 +21,12 @@ public sealed interface StepWork {
      * @param supplier returns a new processor at each call
      */
     record FixedKey(FixedKeyProcessorSupplier<?, ?, ?> supplier) implements StepWork {}
+
+    /**
+     * One of the aggregations of a cogroup, whose role is known only when the topology is built.
+     *
+     * @param operation aggregates one stream
+     * @param store the store that all of them share
+     */
+    record Cogrouped(TableOperation operation, Materialization store) implements StepWork {}
 }

@@ -33,6 +33,7 @@ public final class TableRoles {
     private final Set<Integer> sending = new HashSet<>();
     private final Set<Integer> knowing = new HashSet<>();
     private final Set<Integer> lookedUp = new HashSet<>();
+    private final Set<String> finalWindowStores = new HashSet<>();
     private final HeldBack heldBack = new HeldBack();
 
     private TableRoles(Plan plan) {
@@ -62,7 +63,14 @@ public final class TableRoles {
                 table.parents().stream()
                         .anyMatch(parent -> TableVersions.historyRetentionMs(plan::node, parent)
                                 .isPresent()),
-                store.map(Materialization::timeToLiveMs).orElse(OptionalLong.empty()));
+                store.map(Materialization::timeToLiveMs).orElse(OptionalLong.empty()),
+                store.isPresent() && finalWindowStores.contains(store.get().storeName()));
+    }
+
+    /** Returns the role of the operators that aggregate into the store of a cogroup. */
+    public TableRole roleSharing(Materialization store) {
+        return TableRole.sharing(
+                store.storeName(), store.timeToLiveMs(), finalWindowStores.contains(store.storeName()));
     }
 
     /** Returns where tables enter what they hold back. */
@@ -81,6 +89,15 @@ public final class TableRoles {
         } else if (node instanceof StreamTableJoin join) {
             makeBeKept(table(join.table()));
         }
+        if (node instanceof TableJoin
+                || node instanceof ForeignKeyJoin
+                || (node instanceof Suppression suppression
+                        && suppression.rule().untilWindowCloses())) {
+            node.parents().forEach(this::makeWindowsFinal);
+        } else if (node instanceof StreamTableJoin join
+                && !WindowLineage.of(plan, join.id()).aggregations().isEmpty()) {
+            makeWindowsFinal(join.table());
+        }
         boolean sent = switch (node.demand()) {
             case NONE -> false;
             case WELCOME -> makeSend(tableBefore(node), false);
@@ -89,6 +106,10 @@ public final class TableRoles {
         if (sent) {
             knowing.add(node.id());
         }
+    }
+
+    private void makeWindowsFinal(int table) {
+        WindowLineage.of(plan, table).aggregations().forEach(windows -> finalWindowStores.add(windows.store()));
     }
 
     private void takeInJoin(TableJoin join) {

@@ -11,7 +11,7 @@ public final class WindowGrace {
     private WindowGrace() {}
 
     /**
-     * Returns the grace period in ms: that of the windowed aggregation that the table is made of; of several, the longest.
+     * Returns the time from the end of a window to its close, in ms: that of the windowed aggregation that the table is made of; of several, the longest.
      *
      * @param plan the program so far
      * @param table the table's node
@@ -24,7 +24,7 @@ public final class WindowGrace {
 
     private static long of(Plan plan, PlanNode node, String below) {
         if (node instanceof TableNode aggregation && aggregation.closing().isPresent()) {
-            return aggregation.closing().get().graceMs();
+            return aggregation.closing().get().delayMs();
         }
         String way = node.name() + below;
         if (node.parents().isEmpty()) {

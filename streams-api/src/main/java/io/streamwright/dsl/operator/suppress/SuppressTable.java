@@ -1,11 +1,14 @@
 package io.streamwright.dsl.operator.suppress;
 
 import io.streamwright.dsl.operator.Change;
+import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.Origins;
+import io.streamwright.dsl.operator.UpstreamWindows;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.BufferLimits;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
@@ -26,14 +29,19 @@ import org.slf4j.LoggerFactory;
  * @param <K> the keys
  * @param <V> the values
  */
-public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>, K, Change<V>> {
+public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>, K, Change<V>> implements EmitOnCommit {
     private static final Logger logger = LoggerFactory.getLogger(SuppressTable.class);
 
     private final Rule rule;
+    private final UpstreamWindows upstream;
     private @Nullable TimeOrderedBuffer<K, V> buffer;
 
-    private SuppressTable(Rule rule) {
+    /** Null if the timestamps of the updates tell when they are due. */
+    private @Nullable SlowestInput slowest;
+
+    private SuppressTable(Rule rule, UpstreamWindows upstream) {
         this.rule = rule;
+        this.upstream = upstream;
     }
 
     /**
@@ -48,8 +56,8 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     public record Rule(String node, String store, boolean untilWindowCloses, long waitMs, BufferLimits limits) {}
 
     /** Holds updates back by a rule. */
-    public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<V>> by(Rule rule) {
-        return () -> new SuppressTable<>(rule);
+    public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<V>> by(Rule rule, UpstreamWindows upstream) {
+        return () -> new SuppressTable<>(rule, upstream);
     }
 
     @Override
@@ -57,6 +65,10 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
         super.init(context);
         TimeOrderedBuffer<K, V> opened = context.getStateStore(rule.store);
         buffer = opened;
+        if (rule.untilWindowCloses
+                && (upstream.hasSeveralPaths() || !upstream.buffers().isEmpty())) {
+            slowest = new SlowestInput(context, upstream, rule.store);
+        }
         if (opened.records() > 0) {
             logger.info(
                     "task={} node={} updates wait for stream time: records={} bytes={} streamTime={} firstPassedOnAt={}",
@@ -72,6 +84,13 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     @Override
     public void process(Record<K, Change<V>> record) {
         TimeOrderedBuffer<K, V> waiting = Objects.requireNonNull(buffer, "buffer of a suppression");
+        if (slowest != null && slowest.isLate(timeOf(record))) {
+            DroppedRecords.report(
+                    logger,
+                    context(),
+                    rule.node + " closed the window that ends at " + timeOf(record) + " while this input was idle");
+            return;
+        }
         waiting.advance(record.timestamp());
         Change<V> change = record.value();
         waiting.put(
@@ -83,7 +102,19 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
                         record.timestamp(),
                         record.headers(),
                         context().recordMetadata()));
-        long dueMs = waiting.streamTimeMs() - rule.waitMs;
+        if (slowest == null) {
+            emitUpTo(waiting, waiting.streamTimeMs() - rule.waitMs);
+        }
+    }
+
+    @Override
+    public void emitPending() {
+        if (slowest != null && buffer != null) {
+            emitUpTo(buffer, slowest.finalEndMs(buffer.streamTimeMs() - rule.waitMs));
+        }
+    }
+
+    private void emitUpTo(TimeOrderedBuffer<K, V> waiting, long dueMs) {
         while (waiting.records() > 0 && waiting.firstTimeMs() <= dueMs) {
             passOnFirst(waiting);
         }

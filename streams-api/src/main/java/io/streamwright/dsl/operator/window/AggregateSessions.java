@@ -171,7 +171,7 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
 
     private List<KeyValue<Windowed<K>, A>> near(SessionStore<K, A> store, K key, long timestamp) {
         // A final result stays true: what has closed is not near, however long the store keeps it.
-        long earliestMs = emitsFinal ? closeMs() : 0;
+        long earliestMs = emitsFinal || role.needsFinalWindows() ? closeMs() : 0;
         List<KeyValue<Windowed<K>, A>> near = new ArrayList<>();
         try (KeyValueIterator<Windowed<K>, A> found = store.findSessions(
                 key,
