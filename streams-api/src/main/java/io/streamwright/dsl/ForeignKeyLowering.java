@@ -13,6 +13,7 @@ import io.streamwright.dsl.operator.foreignkey.Subscribe;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
 import io.streamwright.dsl.operator.foreignkey.TopicPartitioners;
 import io.streamwright.dsl.operator.join.TableLookup;
+import io.streamwright.dsl.operator.join.WindowRetention;
 import io.streamwright.dsl.plan.ForeignKeyJoin;
 import io.streamwright.dsl.plan.ForeignKeyJoin.Relation;
 import io.streamwright.dsl.plan.Plan;
@@ -54,6 +55,7 @@ final class ForeignKeyLowering {
     private final TopologyGraph graph;
     private final TableLookup<Object, Object> left;
     private final TableLookup<Object, Object> right;
+    private final WindowRetention leftRetention;
     private final JoinSerdes<Object, Object, Object> serdes;
 
     ForeignKeyLowering(ForeignKeyJoin node, Plan plan, TableLookups lookups, TopologyGraph graph) {
@@ -62,6 +64,7 @@ final class ForeignKeyLowering {
         this.graph = graph;
         this.left = lookups.of(node.left());
         this.right = lookups.of(node.right());
+        this.leftRetention = lookups.retention(node.name(), node.left(), node.id());
         SerdePair<?, ?> leftSerdes = node.relation().leftSerdes();
         this.serdes = new JoinSerdes<>(
                 node.names().registration().topic(),
@@ -146,6 +149,7 @@ final class ForeignKeyLowering {
                 ResolveAnswer.with(
                         new ResolveAnswer.Relation<>(relation.type().keepsLeft(), foreignKey(), joiner()),
                         left,
+                        leftRetention,
                         serdes,
                         new ResolveAnswer.Children(names.result(), registration.sink())),
                 List.of(names.source()));

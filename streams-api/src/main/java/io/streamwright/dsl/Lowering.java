@@ -221,11 +221,21 @@ final class Lowering implements PlanNode.Cases {
         TableJoin.Names names = node.names();
         graph.addProcessor(
                 names.left(),
-                JoinTables.<Object, Object, Object, Object>left(node.type(), joiner, right, role.sendsOldValues()),
+                JoinTables.<Object, Object, Object, Object>left(
+                        node.type(),
+                        joiner,
+                        right,
+                        lookups.retention(names.left(), node.right(), node.left()),
+                        role.sendsOldValues()),
                 List.of(plan.node(node.left()).name()));
         graph.addProcessor(
                 names.right(),
-                JoinTables.<Object, Object, Object, Object>right(node.type(), joiner, left, role.sendsOldValues()),
+                JoinTables.<Object, Object, Object, Object>right(
+                        node.type(),
+                        joiner,
+                        left,
+                        lookups.retention(names.right(), node.left(), node.right()),
+                        role.sendsOldValues()),
                 List.of(plan.node(node.right()).name()));
         graph.connect(names.left(), right.stores());
         graph.connect(names.right(), left.stores());
@@ -265,7 +275,11 @@ final class Lowering implements PlanNode.Cases {
         addStored(
                 node.name(),
                 JoinStreamTable.<@Nullable Object, Object, Object, @Nullable Object>with(
-                        joiner, node.keepsUnmatched(), table, node.grace().map(StreamTableJoin.Grace::period)),
+                        joiner,
+                        node.keepsUnmatched(),
+                        table,
+                        lookups.retention(node.name(), node.table(), node.id()),
+                        node.grace().map(StreamTableJoin.Grace::period)),
                 node.grace().map(Lowering::buffer).stream().toList(),
                 plan.parentNames(node));
         graph.connect(node.name(), table.stores());

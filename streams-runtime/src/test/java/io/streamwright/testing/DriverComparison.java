@@ -387,6 +387,9 @@ final class DriverComparison {
                 return;
             }
             for (Header header : isExact ? headers : new RecordHeaders()) {
+                if (topic.endsWith("-changelog") && header.key().equals("streamwright.retainedFrom")) {
+                    continue;
+                }
                 // One is not known to Kafka Streams; the others say that values that wait have headers of their own
                 // there.
                 if (!waits

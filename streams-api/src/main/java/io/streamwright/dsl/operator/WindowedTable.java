@@ -1,6 +1,8 @@
 package io.streamwright.dsl.operator;
 
+import io.streamwright.kstream.Window;
 import io.streamwright.processor.api.ProcessingContext;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.StreamTimeKeeper;
 
 /**
@@ -15,5 +17,11 @@ public record WindowedTable(String store, WindowClosing closing) {
         return RowsOf.upstream(context, store) instanceof StreamTimeKeeper keeper
                 ? keeper.streamTimeMs() - closing.delayMs()
                 : -1;
+    }
+
+    /** Returns whether an aggregation that emits on close has reached a window. */
+    public boolean hasEmitted(ProcessingContext context, Window window) {
+        return !(context instanceof OperatorNotes notes)
+                || window.end() <= notes.closedMs(store) - (closing.includesEnd() ? 1 : 0);
     }
 }

@@ -2,7 +2,11 @@ package io.streamwright.dsl.rewrite;
 
 import io.streamwright.dsl.operator.HeldBack;
 import io.streamwright.dsl.operator.RowOperation;
+import io.streamwright.dsl.operator.UpstreamWindows;
+import io.streamwright.dsl.operator.WindowClosing;
+import io.streamwright.dsl.operator.WindowedTable;
 import io.streamwright.dsl.operator.join.TableLookup;
+import io.streamwright.dsl.operator.join.WindowRetention;
 import io.streamwright.dsl.plan.Plan;
 import io.streamwright.dsl.plan.Suppression;
 import io.streamwright.dsl.plan.TableJoin;
@@ -10,7 +14,9 @@ import io.streamwright.dsl.plan.TableNode;
 import io.streamwright.dsl.plan.TableTransform;
 import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.kstream.ValueJoiner;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +50,27 @@ public final class TableLookups {
         return (L) lookup(table);
     }
 
+    /**
+     * Returns how long a join needs the windows of a table. If the progress of its input is unknown, the store's retention applies for
+     * a stream. A table keeps its own rows without limit, and so the windows are kept too.
+     *
+     * @param holder the name of the joining node
+     * @param table the table that it looks up
+     * @param input the node whose records cause the look-ups
+     */
+    public WindowRetention retention(String holder, int table, int input) {
+        UpstreamWindows origin = WindowLineage.of(plan, input);
+        boolean isUnlimited = origin.hasOtherInput() && plan.node(input) instanceof TableNode;
+        if (!isUnlimited && origin.aggregations().isEmpty()) {
+            return new WindowRetention(holder, List.of(), Optional.empty());
+        }
+        Set<String> stores = lookup(table).stores();
+        List<WindowedTable> lookedUp = WindowLineage.of(plan, table).aggregations().stream()
+                .filter(windows -> stores.contains(windows.store()))
+                .toList();
+        return new WindowRetention(holder, lookedUp, isUnlimited ? Optional.empty() : Optional.of(origin));
+    }
+
     private TableLookup<Object, Object> lookup(int id) {
         if (!(plan.node(id) instanceof TableNode table)) {
             throw new IllegalStateException("node " + plan.node(id).name() + " is joined as a table, which it is not");
@@ -51,7 +78,13 @@ public final class TableLookups {
         Optional<Materialization> store = roles.storeOf(table);
         if (store.isPresent()) {
             HeldBack heldBack = roles.heldBack();
-            return TableLookup.in(store.get().storeName(), heldBack, store.get().timeToLiveMs());
+            String name = store.get().storeName();
+            TableLookup<Object, Object> rows =
+                    TableLookup.in(name, heldBack, store.get().timeToLiveMs());
+            return table.closing()
+                    .filter(WindowClosing::emitsFinal)
+                    .map(closing -> rows.emittedOnClose(new WindowedTable(name, closing)))
+                    .orElse(rows);
         }
         if (table instanceof TableTransform transform) {
             return lookup(transform.parents().get(0)).through(rowsOf(transform));

@@ -253,14 +253,17 @@ public final class KafkaWindowPrograms {
     }
 
     /** The two tables are of two streams: of one, every result would meet a row of its own transaction. */
+    /** With the default retention, Kafka Streams misses windows of the side that is ahead. */
     private static void joinedWindows(StreamsBuilder builder) {
         KStream<String, String> other = builder.stream("in2");
         KTable<Windowed<String>, Long> counts = byKey(builder)
                 .windowedBy(TimeWindows.ofSizeAndGrace(SIZE, GRACE))
-                .count();
+                .count(Materialized.<String, Long, WindowStore<Bytes, byte[]>>with(null, null)
+                        .withRetention(Duration.ofDays(1)));
         KTable<Windowed<String>, Long> others = other.groupByKey(Grouped.with(Serdes.String(), Serdes.String()))
                 .windowedBy(TimeWindows.ofSizeAndGrace(SIZE, GRACE))
-                .count();
+                .count(Materialized.<String, Long, WindowStore<Bytes, byte[]>>with(null, null)
+                        .withRetention(Duration.ofDays(1)));
         counts.join(others, Long::sum).toStream().to("out1", Produced.with(KEYS, Serdes.Long()));
         counts.filter((key, count) -> count > 1)
                 .leftJoin(others, (count, more) -> count + "+" + more)

@@ -2,6 +2,7 @@ package io.streamwright.dsl.operator.foreignkey;
 
 import io.streamwright.dsl.operator.foreignkey.Subscription.Request;
 import io.streamwright.dsl.operator.join.TableLookup;
+import io.streamwright.dsl.operator.join.WindowRetention;
 import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -38,6 +39,7 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
 
     private final Relation<K, V, KO, VO, VOut> relation;
     private final TableLookup<K, V> left;
+    private final WindowRetention retention;
     private final JoinSerdes<K, V, KO> serdes;
     private final Children children;
     private TableLookup.@Nullable Rows<K, V> rows;
@@ -46,10 +48,12 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
     private ResolveAnswer(
             Relation<K, V, KO, VO, VOut> relation,
             TableLookup<K, V> left,
+            WindowRetention retention,
             JoinSerdes<K, V, KO> serdes,
             Children children) {
         this.relation = relation;
         this.left = left;
+        this.retention = retention;
         this.serdes = serdes;
         this.children = children;
     }
@@ -59,15 +63,17 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
      *
      * @param relation which rows belong together, and what becomes of them
      * @param left where left rows are found
+     * @param retention keeps the windows of a windowed left table
      * @param serdes of keys and values
      * @param children where results and questions go
      */
     public static <K, V, KO, VO, VOut> ProcessorSupplier<K, Answer<VO>, @Nullable Object, @Nullable Object> with(
             Relation<K, V, KO, VO, VOut> relation,
             TableLookup<K, V> left,
+            WindowRetention retention,
             JoinSerdes<K, V, KO> serdes,
             Children children) {
-        return () -> new ResolveAnswer<>(relation, left, serdes, children);
+        return () -> new ResolveAnswer<>(relation, left, retention, serdes, children);
     }
 
     /**
@@ -94,6 +100,7 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
     public void init(ProcessorContext<@Nullable Object, @Nullable Object> context) {
         super.init(context);
         rows = left.open(context, TableLookup.Moment.PASSED_ON);
+        retention.update(context);
         asking = new Asking<>(relation.foreignKey(), serdes, context);
     }
 

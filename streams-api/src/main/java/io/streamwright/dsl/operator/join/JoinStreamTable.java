@@ -4,6 +4,7 @@ import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.Origins;
 import io.streamwright.kstream.ValueJoinerWithKey;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
@@ -32,12 +33,13 @@ import org.slf4j.LoggerFactory;
  * @param <VOut> the results
  */
 public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut extends @Nullable Object>
-        extends ContextualProcessor<K, @Nullable V, K, VOut> {
+        extends ContextualProcessor<K, @Nullable V, K, VOut> implements EmitOnCommit {
     private static final Logger logger = LoggerFactory.getLogger(JoinStreamTable.class);
 
     private final ValueJoinerWithKey<K, V, @Nullable VTable, VOut> joiner;
     private final boolean keepsUnmatched;
     private final TableLookup<K, VTable> table;
+    private final WindowRetention retention;
     private final Optional<GracePeriod> grace;
     private TableLookup.@Nullable Rows<K, VTable> rows;
     /** Null if records do not wait. */
@@ -47,10 +49,12 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
             ValueJoinerWithKey<K, V, @Nullable VTable, VOut> joiner,
             boolean keepsUnmatched,
             TableLookup<K, VTable> table,
+            WindowRetention retention,
             Optional<GracePeriod> grace) {
         this.joiner = joiner;
         this.keepsUnmatched = keepsUnmatched;
         this.table = table;
+        this.retention = retention;
         this.grace = grace;
     }
 
@@ -60,6 +64,7 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
      * @param joiner makes the results; gets null for a missing row
      * @param keepsUnmatched whether a record without a row has a result
      * @param table where rows are found
+     * @param retention keeps the windows of a windowed table
      * @param grace how records wait for late rows; empty if they do not
      */
     public static <K extends @Nullable Object, V, VTable, VOut extends @Nullable Object>
@@ -67,14 +72,16 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
                     ValueJoinerWithKey<K, V, @Nullable VTable, VOut> joiner,
                     boolean keepsUnmatched,
                     TableLookup<K, VTable> table,
+                    WindowRetention retention,
                     Optional<GracePeriod> grace) {
-        return () -> new JoinStreamTable<>(joiner, keepsUnmatched, table, grace);
+        return () -> new JoinStreamTable<>(joiner, keepsUnmatched, table, retention, grace);
     }
 
     @Override
     public void init(ProcessorContext<K, VOut> context) {
         super.init(context);
         rows = table.open(context, TableLookup.Moment.NEWEST);
+        retention.update(context);
         waiting = grace.isEmpty() ? null : grace.get().open(context);
     }
 
@@ -111,6 +118,11 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
 
     private @Nullable ValueAndTimestamp<VTable> found(K key, long asOfMs) {
         return Objects.requireNonNull(rows, "rows of a joined table").findAsOf(key, asOfMs);
+    }
+
+    @Override
+    public void emitPending() {
+        retention.update(context());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * @param <VOther> the values of the other table
  * @param <VOut> the results
  */
-public final class JoinTables<K, V, VOther, VOut> extends ContextualProcessor<K, Change<V>, K, Change<VOut>> {
+public final class JoinTables<K, V, VOther, VOut> extends ContextualProcessor<K, Change<V>, K, Change<VOut>>
+        implements EmitOnCommit {
     private static final Logger logger = LoggerFactory.getLogger(JoinTables.class);
 
     /** Makes a result of what came in and what was found; null if there is none. */
@@ -37,14 +39,20 @@ public final class JoinTables<K, V, VOther, VOut> extends ContextualProcessor<K,
     private final Result<V, VOther, VOut> result;
     private final boolean keepsOwn;
     private final TableLookup<K, VOther> other;
+    private final WindowRetention retention;
     private final boolean sendsOldValues;
     private TableLookup.@Nullable Rows<K, VOther> others;
 
     private JoinTables(
-            Result<V, VOther, VOut> result, boolean keepsOwn, TableLookup<K, VOther> other, boolean sendsOldValues) {
+            Result<V, VOther, VOut> result,
+            boolean keepsOwn,
+            TableLookup<K, VOther> other,
+            WindowRetention retention,
+            boolean sendsOldValues) {
         this.result = result;
         this.keepsOwn = keepsOwn;
         this.other = other;
+        this.retention = retention;
         this.sendsOldValues = sendsOldValues;
     }
 
@@ -53,9 +61,10 @@ public final class JoinTables<K, V, VOther, VOut> extends ContextualProcessor<K,
             JoinType type,
             ValueJoiner<@Nullable V1, @Nullable V2, @Nullable VOut> joiner,
             TableLookup<K, V2> right,
+            WindowRetention retention,
             boolean sendsOldValues) {
         Result<V1, V2, VOut> result = (own, found) -> type.<V1, V2, VOut>result(joiner, own, found);
-        return () -> new JoinTables<>(result, type.keepsLeft(), right, sendsOldValues);
+        return () -> new JoinTables<>(result, type.keepsLeft(), right, retention, sendsOldValues);
     }
 
     /** Takes the updates of the right table. */
@@ -63,15 +72,17 @@ public final class JoinTables<K, V, VOther, VOut> extends ContextualProcessor<K,
             JoinType type,
             ValueJoiner<@Nullable V1, @Nullable V2, @Nullable VOut> joiner,
             TableLookup<K, V1> left,
+            WindowRetention retention,
             boolean sendsOldValues) {
         Result<V2, V1, VOut> result = (own, found) -> type.<V1, V2, VOut>result(joiner, found, own);
-        return () -> new JoinTables<>(result, type.keepsRight(), left, sendsOldValues);
+        return () -> new JoinTables<>(result, type.keepsRight(), left, retention, sendsOldValues);
     }
 
     @Override
     public void init(ProcessorContext<K, Change<VOut>> context) {
         super.init(context);
         others = other.open(context, TableLookup.Moment.PASSED_ON);
+        retention.update(context);
     }
 
     @Override
@@ -91,6 +102,11 @@ public final class JoinTables<K, V, VOther, VOut> extends ContextualProcessor<K,
         VOut oldValue = sendsOldValues ? result.of(change.oldValue(), found) : null;
         long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
         context().forward(new Record<>(record.key(), new Change<>(newValue, oldValue), timestamp, record.headers()));
+    }
+
+    @Override
+    public void emitPending() {
+        retention.update(context());
     }
 
     @Override

@@ -4,7 +4,9 @@ import io.streamwright.dsl.operator.HeldBack;
 import io.streamwright.dsl.operator.RowOperation;
 import io.streamwright.dsl.operator.RowsOf;
 import io.streamwright.dsl.operator.StoredTable;
+import io.streamwright.dsl.operator.WindowedTable;
 import io.streamwright.kstream.ValueJoiner;
+import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.ValueAndTimestamp;
@@ -104,6 +106,18 @@ public final class TableLookup<K extends @Nullable Object, V> {
                 case NEWEST -> new InStore<K, V>(store, context, timeToLiveMs);
                 case PASSED_ON -> key -> StoredTable.passedOn(store, heldBack, key);
             };
+        });
+    }
+
+    /** For an aggregation that emits on close: other tables do not see the open windows in its store. */
+    public TableLookup<K, V> emittedOnClose(WindowedTable table) {
+        return new TableLookup<>(stores, (context, moment) -> {
+            Rows<K, V> rows = opening.open(context, moment);
+            Rows<K, V> emitted =
+                    key -> key instanceof Windowed<?> windowed && table.hasEmitted(context, windowed.window())
+                            ? rows.find(key)
+                            : null;
+            return moment == Moment.NEWEST ? rows : new Derived<>(emitted, rows::close);
         });
     }
 

@@ -1,0 +1,34 @@
+package io.streamwright.dsl.operator.join;
+
+import io.streamwright.dsl.operator.RowsOf;
+import io.streamwright.dsl.operator.UpstreamWindows;
+import io.streamwright.dsl.operator.WindowedTable;
+import io.streamwright.processor.api.ProcessingContext;
+import io.streamwright.topology.ExpiringStore;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps the windows that a join looks up for as long as its input can refer to them. No fixed retention does that: the input may lag
+ * by any amount, and the record that releases a final result also expires its window.
+ *
+ * @param holder the name of the joining node
+ * @param lookedUp the aggregations whose stores it reads
+ * @param input the origin of its input; empty if that can refer to any window at any time
+ */
+public record WindowRetention(String holder, List<WindowedTable> lookedUp, Optional<UpstreamWindows> input) {
+    /** Copies the list. */
+    public WindowRetention {
+        lookedUp = List.copyOf(lookedUp);
+    }
+
+    /** Follows the progress of the input. Call it in {@code init} and {@code emitPending}. */
+    public void update(ProcessingContext context) {
+        for (WindowedTable table : lookedUp) {
+            long endMs = input.isEmpty() ? -1 : input.get().settledEndMs(context, any -> true);
+            if (RowsOf.upstream(context, table.store()) instanceof ExpiringStore store) {
+                store.retainFrom(holder, table.closing().firstEndingAfter().applyAsLong(endMs));
+            }
+        }
+    }
+}
