@@ -6,6 +6,7 @@ import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.UpstreamWindows;
 import io.streamwright.dsl.operator.cogroup.MergeUpdates;
+import io.streamwright.dsl.operator.join.JoinSharedTable;
 import io.streamwright.dsl.operator.join.JoinStreamTable;
 import io.streamwright.dsl.operator.join.JoinTables;
 import io.streamwright.dsl.operator.join.MergeResults;
@@ -217,29 +218,21 @@ final class Lowering implements PlanNode.Cases {
                 (ValueJoiner<@Nullable Object, @Nullable Object, @Nullable Object>) node.joiner();
         TableLookup<Object, Object> left = lookups.of(node.left());
         TableLookup<Object, Object> right = lookups.of(node.right());
-        TableRole role = roles.roleOf(node);
+        JoinTables.Rule rule =
+                new JoinTables.Rule(node.type(), joiner, roles.roleOf(node).sendsOldValues(), plan.sharedTables(node));
         TableJoin.Names names = node.names();
         graph.addProcessor(
                 names.left(),
-                JoinTables.<Object, Object, Object, Object>left(
-                        node.type(),
-                        joiner,
-                        right,
-                        lookups.retention(names.left(), node.right(), node.left()),
-                        role.sendsOldValues()),
+                JoinTables.left(rule, right, lookups.retention(names.left(), node.right(), node.left())),
                 List.of(plan.node(node.left()).name()));
         graph.addProcessor(
                 names.right(),
-                JoinTables.<Object, Object, Object, Object>right(
-                        node.type(),
-                        joiner,
-                        left,
-                        lookups.retention(names.right(), node.left(), node.right()),
-                        role.sendsOldValues()),
+                JoinTables.right(rule, left, lookups.retention(names.right(), node.left(), node.right())),
                 List.of(plan.node(node.right()).name()));
         graph.connect(names.left(), right.stores());
         graph.connect(names.right(), left.stores());
-        addTable(node, MergeResults::in, List.of(names.left(), names.right()));
+        TableOperation merge = rule.sharedTables().isEmpty() ? MergeResults::in : JoinSharedTable.of(rule, left);
+        addTable(node, merge, List.of(names.left(), names.right()));
         copartition(node.left(), node.right());
     }
 

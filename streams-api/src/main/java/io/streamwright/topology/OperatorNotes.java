@@ -1,6 +1,8 @@
 package io.streamwright.topology;
 
 import io.streamwright.processor.StateStore;
+import io.streamwright.processor.api.Record;
+import java.util.List;
 
 /**
  * A context that takes down what operators tell their task, beside what they forward.
@@ -22,6 +24,15 @@ public interface OperatorNotes {
 
     /** The final results of windows that close up to a time were passed on. */
     void closed(String store, long closeMs);
+
+    /**
+     * Has this processor receive a record when an ancestor's current {@code forward} has reached all its children. Processors that wait
+     * for the same ancestor get their records upstream first.
+     *
+     * @param ancestors node names, upstream first; the first one that is forwarding counts
+     * @return false if none of them is forwarding; the record is not delivered then
+     */
+    boolean afterForward(List<String> ancestors, Record<?, ?> record);
 
     /** Returns a store of the task without a connection to it, which would show in the topology's description. */
     StateStore taskStore(String name);

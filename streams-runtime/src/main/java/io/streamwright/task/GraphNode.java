@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class GraphNode {
     private final String name;
+    private final ForwardCall forwardCall = new ForwardCall();
     private GraphNode[] children = new GraphNode[0];
 
     GraphNode(String name) {
@@ -24,6 +25,10 @@ abstract class GraphNode {
     /** The nodes this one forwards to, in the order in which they were added to the topology. */
     final GraphNode[] children() {
         return children;
+    }
+
+    final ForwardCall forwardCall() {
+        return forwardCall;
     }
 
     final void connect(List<GraphNode> children) {

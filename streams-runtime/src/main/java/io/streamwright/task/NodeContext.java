@@ -18,7 +18,9 @@ import io.streamwright.topology.OriginContext;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.serialization.Serde;
@@ -38,13 +40,17 @@ final class NodeContext
     private final TaskContext task;
     private final GraphNode node;
     private final Set<String> stores;
+    private final Map<String, GraphNode> earlierNodes;
+    private final int position;
 
     private boolean hasCache;
 
-    NodeContext(TaskContext task, GraphNode node, Set<String> stores) {
+    NodeContext(TaskContext task, GraphNode node, Set<String> stores, Map<String, GraphNode> earlierNodes) {
         this.task = task;
         this.node = node;
         this.stores = stores;
+        this.earlierNodes = earlierNodes;
+        this.position = earlierNodes.size();
     }
 
     TaskContext task() {
@@ -118,9 +124,16 @@ final class NodeContext
         Record<?, ?> before = cursor.record();
         cursor.timestamp(record.timestamp());
         cursor.record(record);
-        for (GraphNode child : children) {
-            cursor.moveTo(child);
-            child.process((Record<@Nullable Object, @Nullable Object>) record);
+        ForwardCall call = node.forwardCall();
+        call.begin();
+        try {
+            for (GraphNode child : children) {
+                cursor.moveTo(child);
+                child.process((Record<@Nullable Object, @Nullable Object>) record);
+            }
+            call.runDeferred();
+        } finally {
+            call.end();
         }
         cursor.moveTo(node);
         cursor.timestamp(timestamp);
@@ -182,6 +195,23 @@ final class NodeContext
     @Override
     public void closed(String store, long closeMs) {
         task.time().close(store, closeMs);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the record comes from the processor that receives it
+    public boolean afterForward(List<String> ancestors, Record<?, ?> record) {
+        Runnable delivery = () -> {
+            task.cursor().moveTo(node);
+            node.process((Record<@Nullable Object, @Nullable Object>) record);
+        };
+        for (String ancestor : ancestors) {
+            if (Objects.requireNonNull(earlierNodes.get(ancestor), ancestor)
+                    .forwardCall()
+                    .defer(position, delivery)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

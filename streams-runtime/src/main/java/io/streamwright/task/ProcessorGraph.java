@@ -168,7 +168,7 @@ final class ProcessorGraph {
 
         @Override
         public GraphNode processor(ProcessorNode node) {
-            return new ProcessorStep(node, task, faults);
+            return new ProcessorStep(node, task, faults, nodes);
         }
 
         @Override

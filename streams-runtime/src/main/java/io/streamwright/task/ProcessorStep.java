@@ -7,6 +7,7 @@ import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.topology.ProcessorNode;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +23,11 @@ final class ProcessorStep extends GraphNode {
     private final RecordFaults faults;
     private @Nullable Running running;
 
-    ProcessorStep(ProcessorNode plan, TaskContext task, RecordFaults faults) {
+    ProcessorStep(ProcessorNode plan, TaskContext task, RecordFaults faults, Map<String, GraphNode> earlierNodes) {
         super(plan.name());
         this.plan = plan;
         this.faults = faults;
-        this.context = new NodeContext(task, this, plan.stores());
+        this.context = new NodeContext(task, this, plan.stores(), earlierNodes);
     }
 
     @Override

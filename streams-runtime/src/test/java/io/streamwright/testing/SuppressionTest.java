@@ -377,7 +377,7 @@ final class SuppressionTest {
             pipe(driver, "a", "1", 0);
             pipe(driver, "b", "x", 20);
             // then
-            assertThat(out(driver)).containsExactly("a=11!@0", "a=11!@0");
+            assertThat(out(driver)).containsExactly("a=11!@0");
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** A whole program. Immutable. */
 public final class Plan {
@@ -79,6 +80,24 @@ public final class Plan {
         Set<String> names = new HashSet<>();
         node.parents().forEach(parent -> names.addAll(sourceNames(parent)));
         return names;
+    }
+
+    /** Returns the names of the tables whose updates reach both sides of a join without passing a topic, upstream first. */
+    public List<String> sharedTables(TableJoin join) {
+        Set<Integer> shared = callers(join.left(), new TreeSet<>());
+        shared.retainAll(callers(join.right(), new HashSet<>()));
+        return shared.stream()
+                .map(this::node)
+                .filter(TableNode.class::isInstance)
+                .map(PlanNode::name)
+                .toList();
+    }
+
+    private Set<Integer> callers(int id, Set<Integer> found) {
+        if (found.add(id) && !node(id).readsTopic()) {
+            node(id).parents().forEach(parent -> callers(parent, found));
+        }
+        return found;
     }
 
     /**

@@ -9,99 +9,92 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins each update of one table with the row of the other: one side of a join.
+ * One side of a table join: joins each update of its table with the row of the other.
  *
- * <p>An update that makes an older version of a row has no result (KIP-914). The result has the larger of both timestamps, and the headers of the update.
+ * <p>An update of an older version has no result (KIP-914). A result has the larger of both timestamps and the headers of the update.
+ * If the sides share a table, updates go to {@link JoinSharedTable} instead.
  *
  * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values of the table whose updates come in
- * @param <VOther> the values of the other table
- * @param <VOut> the results
  */
-public final class JoinTables<K, V, VOther, VOut> extends ContextualProcessor<K, Change<V>, K, Change<VOut>>
+public final class JoinTables extends ContextualProcessor<Object, Change<Object>, Object, Object>
         implements EmitOnCommit {
     private static final Logger logger = LoggerFactory.getLogger(JoinTables.class);
 
-    /** Makes a result of what came in and what was found; null if there is none. */
-    private interface Result<V, VOther, VOut> {
-        @Nullable
-        VOut of(@Nullable V own, @Nullable VOther other);
-    }
-
-    private final Result<V, VOther, VOut> result;
-    private final boolean keepsOwn;
-    private final TableLookup<K, VOther> other;
+    private final Rule rule;
+    private final boolean isLeft;
+    private final TableLookup<Object, Object> other;
     private final WindowRetention retention;
-    private final boolean sendsOldValues;
-    private TableLookup.@Nullable Rows<K, VOther> others;
+    private TableLookup.@Nullable Rows<Object, Object> others;
 
-    private JoinTables(
-            Result<V, VOther, VOut> result,
-            boolean keepsOwn,
-            TableLookup<K, VOther> other,
-            WindowRetention retention,
-            boolean sendsOldValues) {
-        this.result = result;
-        this.keepsOwn = keepsOwn;
+    private JoinTables(Rule rule, boolean isLeft, TableLookup<Object, Object> other, WindowRetention retention) {
+        this.rule = rule;
+        this.isLeft = isLeft;
         this.other = other;
         this.retention = retention;
-        this.sendsOldValues = sendsOldValues;
     }
 
     /** Takes the updates of the left table. */
-    public static <K, V1, V2, VOut> ProcessorSupplier<K, Change<V1>, K, Change<VOut>> left(
-            JoinType type,
-            ValueJoiner<@Nullable V1, @Nullable V2, @Nullable VOut> joiner,
-            TableLookup<K, V2> right,
-            WindowRetention retention,
-            boolean sendsOldValues) {
-        Result<V1, V2, VOut> result = (own, found) -> type.<V1, V2, VOut>result(joiner, own, found);
-        return () -> new JoinTables<>(result, type.keepsLeft(), right, retention, sendsOldValues);
+    public static ProcessorSupplier<Object, Change<Object>, Object, Object> left(
+            Rule rule, TableLookup<Object, Object> right, WindowRetention retention) {
+        return () -> new JoinTables(rule, true, right, retention);
     }
 
     /** Takes the updates of the right table. */
-    public static <K, V1, V2, VOut> ProcessorSupplier<K, Change<V2>, K, Change<VOut>> right(
-            JoinType type,
-            ValueJoiner<@Nullable V1, @Nullable V2, @Nullable VOut> joiner,
-            TableLookup<K, V1> left,
-            WindowRetention retention,
-            boolean sendsOldValues) {
-        Result<V2, V1, VOut> result = (own, found) -> type.<V1, V2, VOut>result(joiner, found, own);
-        return () -> new JoinTables<>(result, type.keepsRight(), left, retention, sendsOldValues);
+    public static ProcessorSupplier<Object, Change<Object>, Object, Object> right(
+            Rule rule, TableLookup<Object, Object> left, WindowRetention retention) {
+        return () -> new JoinTables(rule, false, left, retention);
     }
 
     @Override
-    public void init(ProcessorContext<K, Change<VOut>> context) {
+    public void init(ProcessorContext<Object, Object> context) {
         super.init(context);
         others = other.open(context, TableLookup.Moment.PASSED_ON);
         retention.update(context);
     }
 
     @Override
-    public void process(Record<K, Change<V>> record) {
-        if (!record.value().latest()) {
+    public void process(Record<Object, Change<Object>> update) {
+        if (!update.value().latest()) {
             DroppedRecords.report(logger, context(), "a join of tables takes the newest versions of rows only");
-            return;
+        } else if (!rule.sharedTables.isEmpty()) {
+            context().forward(update.withValue(new JoinSharedTable.SideUpdate(this, update)));
+        } else {
+            Record<Object, Change<Object>> result = join(update);
+            if (result != null) {
+                context().forward(result);
+            }
         }
-        ValueAndTimestamp<VOther> row =
-                Objects.requireNonNull(others, "rows of a join's other table").find(record.key());
-        Change<V> change = record.value();
+    }
+
+    boolean isLeft() {
+        return isLeft;
+    }
+
+    /** Joins an update with the other table's row. Returns null if there was no result and there is none. */
+    @Nullable
+    Record<Object, Change<Object>> join(Record<Object, Change<Object>> update) {
+        ValueAndTimestamp<Object> row =
+                Objects.requireNonNull(others, "rows of a join's other table").find(update.key());
+        Change<Object> change = update.value();
+        boolean keepsOwn = isLeft ? rule.type.keepsLeft() : rule.type.keepsRight();
         if (row == null && (!keepsOwn || (change.newValue() == null && change.oldValue() == null))) {
-            return; // there was no result and there is none
+            return null;
         }
-        VOther found = ValueAndTimestamp.getValueOrNull(row);
-        VOut newValue = result.of(change.newValue(), found);
-        VOut oldValue = sendsOldValues ? result.of(change.oldValue(), found) : null;
-        long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
-        context().forward(new Record<>(record.key(), new Change<>(newValue, oldValue), timestamp, record.headers()));
+        Object found = ValueAndTimestamp.getValueOrNull(row);
+        Change<Object> unchanged = new Change<>(found, found);
+        long timestamp = row == null ? update.timestamp() : Math.max(update.timestamp(), row.timestamp());
+        return new Record<>(
+                update.key(),
+                isLeft ? rule.result(change, unchanged) : rule.result(unchanged, change),
+                timestamp,
+                update.headers());
     }
 
     @Override
@@ -112,5 +105,27 @@ public final class JoinTables<K, V, VOther, VOut> extends ContextualProcessor<K,
     @Override
     public void close() {
         TableLookup.Rows.closeIfOpen(others);
+    }
+
+    /**
+     * The definition of a join, common to its processors.
+     *
+     * @param type which rows have results
+     * @param joiner computes the results
+     * @param sendsOldValues whether a downstream operator needs old results
+     * @param sharedTables the nodes whose updates reach both sides, upstream first
+     */
+    public record Rule(
+            JoinType type,
+            ValueJoiner<@Nullable Object, @Nullable Object, @Nullable Object> joiner,
+            boolean sendsOldValues,
+            List<String> sharedTables) {
+        Change<Object> result(Change<Object> left, Change<Object> right) {
+            Object newValue = type.<Object, Object, Object>result(joiner, left.newValue(), right.newValue());
+            Object oldValue = sendsOldValues
+                    ? type.<Object, Object, Object>result(joiner, left.oldValue(), right.oldValue())
+                    : null;
+            return new Change<>(newValue, oldValue);
+        }
     }
 }

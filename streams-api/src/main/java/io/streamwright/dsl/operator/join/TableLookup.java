@@ -221,6 +221,11 @@ public final class TableLookup<K extends @Nullable Object, V> {
         return stores;
     }
 
+    /** Returns a store that holds rows under this table's keys. Derived look-ups add their own stores after it. */
+    String rowStore() {
+        return stores.iterator().next();
+    }
+
     /**
      * Opens the table for a processor.
      *
