@@ -33,6 +33,8 @@ public record Repartition(
     public enum Payload {
         /** Records of a stream, because an operator needs them by key: may be merged with others. */
         STREAM,
+        /** Records of a stream in a merged topic that also feeds operators which accept null keys. */
+        STREAM_WITH_NULL_KEYS,
         /** Records of a stream, because the program said so: stays. */
         STREAM_AS_ASKED,
         /** Updates of groups, with their old values: stays. */

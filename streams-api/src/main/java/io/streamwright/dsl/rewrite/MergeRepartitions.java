@@ -3,6 +3,7 @@ package io.streamwright.dsl.rewrite;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.plan.Effect;
+import io.streamwright.dsl.plan.GlobalTableJoin;
 import io.streamwright.dsl.plan.Plan;
 import io.streamwright.dsl.plan.PlanNode;
 import io.streamwright.dsl.plan.Repartition;
@@ -28,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces the repartition steps below a change of keys by one directly below it.
  *
- * <p>A step is replaced if nothing between the change of keys and the step changes the type of values, as what is written then is
- * the same. Where streams with changed keys are merged first, the one step stands below the merge.
+ * <p>Candidates are chosen as in Kafka Streams, so that topics keep their names. Where streams with changed keys are merged first, the
+ * shared step goes below the merge. A candidate is replaced only if every path into it comes from that point, through operators that
+ * keep keys and values. Otherwise some records would bypass the shared topic or meet the wrong serde.
  *
  * <p>Owner: one rewriting.
  */
@@ -127,25 +129,56 @@ final class MergeRepartitions {
         return found;
     }
 
-    private void replace(int origin, Set<Repartition> steps) {
+    private void replace(int origin, Set<Repartition> candidates) {
+        List<Repartition> steps = new ArrayList<>();
+        Set<Integer> moved = new HashSet<>();
+        for (Repartition step : candidates) {
+            Set<Integer> paths = new HashSet<>();
+            if (isFedOnlyBy(origin, step.id(), paths)) {
+                steps.add(step);
+                moved.addAll(paths);
+            }
+        }
         if (steps.isEmpty()) {
             return;
         }
-        Repartition single = singleBelow(origin, steps);
-        for (Repartition step : steps) {
-            Integer child = childOnTheWay(step.id(), origin);
-            // Without one, the step is below an operator that was moved together with an earlier step.
-            if (child != null) {
-                parentsOf(child).remove(origin);
-                parentsOf(child).add(single.id());
+        Repartition single =
+                singleBelow(origin, steps, hasOtherConsumers(moved) ? Payload.STREAM_WITH_NULL_KEYS : Payload.STREAM);
+        for (int id : moved) {
+            if (parentsOf(id).remove(origin)) {
+                parentsOf(id).add(single.id());
             }
-            bypass(step.id());
         }
+        steps.forEach(step -> bypass(step.id()));
         added.add(single);
         parents.put(single.id(), new LinkedHashSet<>(Set.of(origin)));
     }
 
-    private Repartition singleBelow(int origin, Collection<Repartition> steps) {
+    /** Returns whether all paths into a node carry unchanged records from the origin, and collects the nodes on them. */
+    private boolean isFedOnlyBy(int origin, int id, Set<Integer> paths) {
+        return !paths.add(id)
+                || parentsOf(id).stream()
+                        .allMatch(parent ->
+                                parent == origin || (keepsRecords(parent) && isFedOnlyBy(origin, parent, paths)));
+    }
+
+    /** Global joins count, as in Kafka Streams: existing topics hold the records from before the join. */
+    private boolean keepsRecords(int id) {
+        return added.stream().noneMatch(step -> step.id() == id)
+                && (hasEffect(id, Effect.NONE)
+                        || hasEffect(id, Effect.MERGES)
+                        || plan.node(id) instanceof GlobalTableJoin);
+    }
+
+    /** Returns whether a moved operator also feeds one that did not ask for a repartition, and so expects null keys. */
+    private boolean hasOtherConsumers(Set<Integer> moved) {
+        return parents.keySet().stream()
+                .filter(id -> !moved.contains(id) && !removed.contains(id))
+                .flatMap(id -> parentsOf(id).stream())
+                .anyMatch(parent -> moved.contains(parent) && keepsRecords(parent));
+    }
+
+    private Repartition singleBelow(int origin, Collection<Repartition> steps, Payload payload) {
         int id = 1 + parents.keySet().stream().mapToInt(Integer::intValue).max().orElse(0);
         String topic = steps.iterator().next().route().topic();
         return new Repartition(
@@ -153,7 +186,7 @@ final class MergeRepartitions {
                 plan.node(origin).turn(),
                 List.of(origin),
                 RepartitionRoute.namedAfter(topic),
-                Payload.STREAM,
+                payload,
                 knownSerdes(steps),
                 null,
                 OptionalInt.empty());

@@ -44,6 +44,6 @@ public final class NullKeys {
 
     /** Returns whether a step lets records without a key through. */
     public boolean passThrough(Repartition step) {
-        return leadingToJoins.contains(step.id());
+        return step.payload() == Repartition.Payload.STREAM_WITH_NULL_KEYS || leadingToJoins.contains(step.id());
     }
 }
