@@ -9,6 +9,7 @@ import io.streamwright.dsl.operator.foreignkey.AnswerSubscription;
 import io.streamwright.dsl.operator.foreignkey.JoinSerdes;
 import io.streamwright.dsl.operator.foreignkey.KeepSubscription;
 import io.streamwright.dsl.operator.foreignkey.ResolveAnswer;
+import io.streamwright.dsl.operator.foreignkey.SentSubscriptions;
 import io.streamwright.dsl.operator.foreignkey.Subscribe;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
 import io.streamwright.dsl.operator.foreignkey.TopicPartitioners;
@@ -57,6 +58,7 @@ final class ForeignKeyLowering {
     private final TableLookup<Object, Object> right;
     private final WindowRetention leftRetention;
     private final JoinSerdes<Object, Object, Object> serdes;
+    private final SentSubscriptions sent;
 
     ForeignKeyLowering(ForeignKeyJoin node, Plan plan, TableLookups lookups, TopologyGraph graph) {
         this.node = node;
@@ -65,6 +67,7 @@ final class ForeignKeyLowering {
         this.left = lookups.of(node.left());
         this.right = lookups.of(node.right());
         this.leftRetention = lookups.retention(node.name(), node.left(), node.id());
+        this.sent = new SentSubscriptions(left);
         SerdePair<?, ?> leftSerdes = node.relation().leftSerdes();
         this.serdes = new JoinSerdes<>(
                 node.names().registration().topic(),
@@ -86,7 +89,7 @@ final class ForeignKeyLowering {
         graph.addProcessor(
                 names.subscribe(),
                 Subscribe.<Object, Object, Object>by(
-                        foreignKey(), node.relation().type().keepsLeft(), serdes),
+                        foreignKey(), node.relation().type().keepsLeft(), serdes, sent),
                 List.of(plan.node(node.left()).name()));
         Serde<?> keys = serdes.foreignKey();
         SubscriptionSerde subscriptions = new SubscriptionSerde();
@@ -151,6 +154,7 @@ final class ForeignKeyLowering {
                         left,
                         leftRetention,
                         serdes,
+                        sent,
                         new ResolveAnswer.Children(names.result(), registration.sink())),
                 List.of(names.source()));
         graph.connect(names.resolve(), left.stores());

@@ -5,25 +5,33 @@ import io.streamwright.dsl.operator.join.TableLookup;
 import io.streamwright.dsl.operator.join.WindowRetention;
 import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.OperatorNotes;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes results of the answers to left rows' subscriptions, with the larger of both rows' timestamps.
+ * Turns responses to subscriptions into join results, with the larger of both rows' timestamps.
  *
- * <p>An answer to a row that has changed meanwhile is left aside: the row has asked again. But if it says that there is nothing, it was
- * to delete a result, and in an inner join not every question is answered. So the row as it is now asks once more, and this time it
- * gets an answer in any case; if it refers to nothing, or is gone, there is no result. Thus every result ends right, whatever overtakes
- * what.
+ * <p>A response carries the hash of the left value that subscribed. It is compared with the row that was forwarded last, which is the
+ * one that subscribed. If the hashes differ, the response is dropped. That does not prove that a newer one will follow: an inner join
+ * does not answer every subscription, and a serde may write other bytes for the same value (a new schema id, a nonce).
  *
- * <p>While updates of left rows wait for the commit, an answer meets the row that was passed on last, which is the one that asked.
+ * <p>So the row subscribes again at the commit and demands a response, unless a newer one has arrived or is known to be on its way.
+ * The hash of this renewal is remembered until it is answered, which ends the exchange even if no two serializations are equal. If a
+ * restart forgets it, the row renews once more.
  *
  * <p>Owner: the worker of its task.
  *
@@ -34,14 +42,22 @@ import org.slf4j.LoggerFactory;
  * @param <VOut> the results
  */
 public final class ResolveAnswer<K, V, KO, VO, VOut>
-        extends ContextualProcessor<K, Answer<VO>, @Nullable Object, @Nullable Object> {
+        extends ContextualProcessor<K, Answer<VO>, @Nullable Object, @Nullable Object> implements EmitOnCommit {
     private static final Logger logger = LoggerFactory.getLogger(ResolveAnswer.class);
 
     private final Relation<K, V, KO, VO, VOut> relation;
     private final TableLookup<K, V> left;
     private final WindowRetention retention;
     private final JoinSerdes<K, V, KO> serdes;
+    private final SentSubscriptions sent;
     private final Children children;
+
+    /** Dropped responses of this transaction that no matching one has followed, by serialized key. */
+    private final Map<Bytes, Dropped> unresolved = new LinkedHashMap<>();
+
+    /** Renewals that await their response, by serialized key. */
+    private final Map<Bytes, Renewal> renewals = new HashMap<>();
+
     private TableLookup.@Nullable Rows<K, V> rows;
     private @Nullable Asking<K, V, KO> asking;
 
@@ -50,11 +66,13 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
             TableLookup<K, V> left,
             WindowRetention retention,
             JoinSerdes<K, V, KO> serdes,
+            SentSubscriptions sent,
             Children children) {
         this.relation = relation;
         this.left = left;
         this.retention = retention;
         this.serdes = serdes;
+        this.sent = sent;
         this.children = children;
     }
 
@@ -65,6 +83,7 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
      * @param left where left rows are found
      * @param retention keeps the windows of a windowed left table
      * @param serdes of keys and values
+     * @param sent shared by the processors of the join
      * @param children where results and questions go
      */
     public static <K, V, KO, VO, VOut> ProcessorSupplier<K, Answer<VO>, @Nullable Object, @Nullable Object> with(
@@ -72,8 +91,9 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
             TableLookup<K, V> left,
             WindowRetention retention,
             JoinSerdes<K, V, KO> serdes,
+            SentSubscriptions sent,
             Children children) {
-        return () -> new ResolveAnswer<>(relation, left, retention, serdes, children);
+        return () -> new ResolveAnswer<>(relation, left, retention, serdes, sent, children);
     }
 
     /**
@@ -101,40 +121,108 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
         super.init(context);
         rows = left.open(context, TableLookup.Moment.PASSED_ON);
         retention.update(context);
-        asking = new Asking<>(relation.foreignKey(), serdes, context);
+        asking = new Asking<>(relation.foreignKey(), serdes, sent, context);
     }
 
     @Override
     public void process(Record<K, Answer<VO>> record) {
-        ValueAndTimestamp<V> row =
-                Objects.requireNonNull(rows, "rows of the left table").find(record.key());
+        ValueAndTimestamp<V> row = find(record.key());
         V value = ValueAndTimestamp.getValueOrNull(row);
-        Answer<VO> answer = record.value();
-        VO foreignValue = answer.foreignValue();
-        boolean holds = Objects.equals(answer.rowHash(), asking().hash(record.headers(), value));
-        if (foreignValue == null && !relation.keepsUnmatched()) {
-            clear(record, row, holds);
-        } else if (holds) {
-            send(record, row, value == null ? null : relation.joiner().apply(value, foreignValue));
+        VO foreignValue = record.value().foreignValue();
+        boolean deletes = foreignValue == null && !relation.keepsUnmatched();
+        Renewal renewal = takeRenewal(record);
+        if (isCurrent(renewal, record, value)
+                || Objects.equals(record.value().rowHash(), asking().hash(record.headers(), value))) {
+            if (!unresolved.isEmpty()) {
+                unresolved.remove(asking().keyBytes(record.headers(), record.key()));
+            }
+            send(
+                    record,
+                    row,
+                    deletes || value == null ? null : relation.joiner().apply(value, foreignValue));
+        } else if ((deletes || renewal != null) && !canHaveResult(record.key(), value)) {
+            send(record, row, null);
         } else {
-            logger.trace(
-                    "task={} answer to a row that has changed is left aside",
-                    context().taskId());
+            drop(record, value, deletes || renewal != null);
         }
     }
 
-    /** Deletes a result, or finds out whether it is to be deleted. */
-    private void clear(Record<K, Answer<VO>> record, @Nullable ValueAndTimestamp<V> row, boolean holds) {
-        KO foreignKey = holds || row == null ? null : asking().foreignKey(record.key(), row.value());
-        if (row == null || foreignKey == null) {
-            send(record, row, null);
+    private @Nullable ValueAndTimestamp<V> find(K key) {
+        return Objects.requireNonNull(rows, "rows of the left table").find(key);
+    }
+
+    /** Removes and returns the renewal that a response answers; null if there is none. */
+    private @Nullable Renewal takeRenewal(Record<K, Answer<VO>> record) {
+        if (renewals.isEmpty()) {
+            return null;
+        }
+        Bytes key = asking().keyBytes(record.headers(), record.key());
+        Renewal renewal = renewals.get(key);
+        return renewal != null && Objects.equals(renewal.hash, record.value().rowHash()) ? renewals.remove(key) : null;
+    }
+
+    /** Returns whether the row still refers to the right row that it renewed its subscription to. */
+    private boolean isCurrent(@Nullable Renewal renewal, Record<K, ?> record, @Nullable V value) {
+        return renewal != null
+                && Objects.equals(renewal.foreignKey, asking().foreignKeyBytes(record.headers(), record.key(), value));
+    }
+
+    private boolean canHaveResult(K key, @Nullable V value) {
+        return relation.keepsUnmatched() ? value != null : asking().foreignKey(key, value) != null;
+    }
+
+    private void drop(Record<K, Answer<VO>> record, @Nullable V value, boolean mayDelete) {
+        // No warning: this is routine for a row that changes quickly, and no result is lost.
+        logger.debug("task={} stale foreign-key response dropped", context().taskId());
+        if (context() instanceof OperatorNotes notes) {
+            notes.countDropped();
+        }
+        Bytes key = asking().keyBytes(record.headers(), record.key());
+        boolean isReplaced = renewals.containsKey(key)
+                || (!mayDelete && asking().isSuperseded(key, record.value().rowHash()));
+        if (!isReplaced && canHaveResult(record.key(), value)) {
+            unresolved.put(key, new Dropped(record.timestamp(), record.headers()));
+        }
+    }
+
+    @Override
+    public void emitPending() {
+        RuntimeException failure = null;
+        for (Map.Entry<Bytes, Dropped> entry : unresolved.entrySet()) {
+            try {
+                renew(entry.getKey(), entry.getValue());
+            } catch (RuntimeException e) { // a handler may let the transaction commit, so the other rows renew first
+                if (failure == null) {
+                    failure = e;
+                } else if (failure != e) {
+                    failure.addSuppressed(e);
+                }
+            }
+        }
+        unresolved.clear();
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @SuppressWarnings("NullAway") // as in send
+    private void renew(Bytes keyBytes, Dropped response) {
+        K key = asking().key(response.headers, keyBytes);
+        ValueAndTimestamp<V> row = find(key);
+
+        if (row == null || !canHaveResult(key, row.value())) {
+            // The row has gone since, and the dropped response may have been the one to delete its result.
+            send(new Record<>(key, new Answer<>(null, null, null), response.timestamp, response.headers), row, null);
             return;
         }
-        Subscription again = asking().subscription(record.headers(), record.key(), row.value(), Request.TELL);
+        Subscription again = asking().subscription(response.headers, key, row.value(), Request.TELL);
+        long timestamp = Math.max(response.timestamp, row.timestamp());
         context()
                 .forward(
-                        new Record<>(foreignKey, again, later(record, row), record.headers()),
+                        new Record<>(asking().foreignKey(key, row.value()), again, timestamp, response.headers),
                         children.subscriptions());
+        renewals.put(
+                keyBytes, new Renewal(again.rowHash(), asking().foreignKeyBytes(response.headers, key, row.value())));
     }
 
     @SuppressWarnings("NullAway") // what is forwarded may be null, as the class says; the checker does not see it
@@ -158,4 +246,8 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
     public void close() {
         TableLookup.Rows.closeIfOpen(rows);
     }
+
+    private record Dropped(long timestamp, Headers headers) {}
+
+    private record Renewal(@Nullable RowHash hash, @Nullable Bytes foreignKey) {}
 }

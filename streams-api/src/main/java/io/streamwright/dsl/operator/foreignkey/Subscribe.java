@@ -35,16 +35,19 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
     private final BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey;
     private final boolean keepsUnmatched;
     private final JoinSerdes<K, V, KO> serdes;
+    private final SentSubscriptions sent;
     private @Nullable Asking<K, V, KO> asking;
     private JoinSerdes.@Nullable Part<KO> foreignKeys;
 
     private Subscribe(
             BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey,
             boolean keepsUnmatched,
-            JoinSerdes<K, V, KO> serdes) {
+            JoinSerdes<K, V, KO> serdes,
+            SentSubscriptions sent) {
         this.foreignKey = foreignKey;
         this.keepsUnmatched = keepsUnmatched;
         this.serdes = serdes;
+        this.sent = sent;
     }
 
     /**
@@ -53,18 +56,20 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
      * @param foreignKey returns the key that a row refers to; null: it refers to none
      * @param keepsUnmatched whether a row alone has a result
      * @param serdes of keys and values
+     * @param sent shared by the processors of the join
      */
     public static <K, V, KO> ProcessorSupplier<K, Change<V>, @Nullable KO, Subscription> by(
             BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey,
             boolean keepsUnmatched,
-            JoinSerdes<K, V, KO> serdes) {
-        return () -> new Subscribe<>(foreignKey, keepsUnmatched, serdes);
+            JoinSerdes<K, V, KO> serdes,
+            SentSubscriptions sent) {
+        return () -> new Subscribe<>(foreignKey, keepsUnmatched, serdes, sent);
     }
 
     @Override
     public void init(ProcessorContext<@Nullable KO, Subscription> context) {
         super.init(context);
-        asking = new Asking<>(foreignKey, serdes, context);
+        asking = new Asking<>(foreignKey, serdes, sent, context);
         foreignKeys = serdes.foreignKeys(context);
     }
 

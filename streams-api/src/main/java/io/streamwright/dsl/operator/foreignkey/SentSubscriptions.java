@@ -1,0 +1,56 @@
+package io.streamwright.dsl.operator.foreignkey;
+
+import io.streamwright.dsl.operator.RowsOf;
+import io.streamwright.dsl.operator.join.TableLookup;
+import io.streamwright.processor.StateStore;
+import io.streamwright.processor.api.ProcessingContext;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the latest subscriptions of one join's left rows, to recognize responses that are merely outdated. Forgetting one is safe:
+ * it costs a renewal.
+ *
+ * <p>Thread-safe: a synchronized map. Each {@link Recent} belongs to one task, and is collected with that task's store.
+ */
+public final class SentSubscriptions {
+    private static final int SLOTS = 1024;
+
+    private final String leftStore;
+    private final Map<StateStore, Recent> byTask = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** Starts empty, for the join of a left table. */
+    public SentSubscriptions(TableLookup<?, ?> left) {
+        this.leftStore = left.stores().iterator().next();
+    }
+
+    /** Returns a task's subscriptions, emptied because an abort may have undone them. */
+    Recent reset(ProcessingContext context) {
+        Recent recent = byTask.computeIfAbsent(RowsOf.upstream(context, leftStore), any -> new Recent());
+        Arrays.fill(recent.slots, null);
+        return recent;
+    }
+
+    /** A cache in which keys with the same slot replace each other. */
+    static final class Recent {
+        private final Subscription[] slots = new Subscription[SLOTS];
+
+        void add(Subscription subscription) {
+            slots[slotOf(subscription.primaryKey())] = subscription;
+        }
+
+        boolean isSuperseded(Bytes key, @Nullable RowHash hash) {
+            Subscription latest = slots[slotOf(key)];
+            return latest != null && latest.primaryKey().equals(key) && !Objects.equals(latest.rowHash(), hash);
+        }
+
+        private static int slotOf(Bytes key) {
+            return key.hashCode() & (SLOTS - 1);
+        }
+    }
+}
