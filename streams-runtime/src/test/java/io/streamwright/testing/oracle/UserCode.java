@@ -1,0 +1,61 @@
+package io.streamwright.testing.oracle;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+
+/** The functions that generated topologies and the batch model both apply. Values stay positive. */
+final class UserCode {
+    private UserCode() {}
+
+    static boolean accepts(String key, long value) {
+        return Workload.isTick(key) || value % 3 != 0;
+    }
+
+    static Long map(long value) {
+        return value * 7 % 1009 + 1;
+    }
+
+    static String rekey(String key, long value) {
+        return Workload.isTick(key) ? key : Workload.KEYS.get((int) (value % Workload.KEYS.size()));
+    }
+
+    static Long join(Long left, Long right) {
+        return ((left == null ? 0 : left) * 31 + (right == null ? 0 : right)) % 10_007 + 1;
+    }
+
+    /** Changes the aggregate in place. */
+    static AtomicLong add(String key, long value, AtomicLong sum) {
+        sum.addAndGet(value);
+        return sum;
+    }
+
+    static AtomicLong subtract(String key, long value, AtomicLong sum) {
+        return add(key, -value, sum);
+    }
+
+    static AtomicLong merge(String key, AtomicLong one, AtomicLong other) {
+        return add(key, other.get(), one);
+    }
+
+    static Serde<AtomicLong> sums() {
+        return Serdes.serdeFrom(
+                (topic, sum) ->
+                        ByteBuffer.allocate(Long.BYTES).putLong(sum.get()).array(),
+                (topic, bytes) -> new AtomicLong(ByteBuffer.wrap(bytes).getLong()));
+    }
+
+    /** Returns a serde that never writes the same bytes twice. It also reads plain longs. */
+    static Serde<Long> longsWithNonce() {
+        AtomicLong nonce = new AtomicLong();
+        return Serdes.serdeFrom(
+                (topic, value) -> value == null
+                        ? null
+                        : ByteBuffer.allocate(2 * Long.BYTES)
+                                .putLong(value)
+                                .putLong(nonce.incrementAndGet())
+                                .array(),
+                (topic, bytes) -> bytes == null ? null : ByteBuffer.wrap(bytes).getLong());
+    }
+}
