@@ -225,7 +225,7 @@ final class AddedPartitionsOnKafkaTest {
         }
         await().atMost(AppHarness.LONG)
                 .until(() ->
-                        harness.log().topics().partitionCounts(Set.of(topic)).get(topic) == partitions);
+                        harness.log().topics().describe(topic).orElseThrow().partitions() == partitions);
     }
 
     private List<ConsumerRecord<String, String>> output() {

@@ -2,76 +2,124 @@ package io.streamwright.log.kafka;
 
 import io.streamwright.loop.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Notices that a topic which is read was deleted: a consumer would wait for it to come back, without end and without a word.
+ * Notices that a topic was deleted while it is read. A consumer would silently wait for it, and continue in a new topic of that name
+ * at its old offset.
  *
- * <p>Owner: the reader. The broker is asked now and then while there is nothing to read, and nobody waits for the answer.
+ * <p>Owner: the reader, which never waits for the broker's response.
  */
 final class DeletedTopics {
+    private static final Logger LOG = LoggerFactory.getLogger(DeletedTopics.class);
+
     private static final long INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final Admin admin;
     private final Clock clock;
-    private long lastAskedNanos;
-    /** What was asked last, by topic; empty if that was looked at. */
-    private Map<String, KafkaFuture<TopicDescription>> answers = Map.of();
+    private final boolean rejectsRecreated;
+    /** The topic id to which each position above 0 belongs; empty while that is being looked up. */
+    private final Map<TopicPartition, Optional<Uuid>> ids = new HashMap<>();
+    /** Partitions of recreated topics. The consumer gets one interval to find their positions out of range. */
+    private final Set<TopicPartition> suspects = new HashSet<>();
 
-    DeletedTopics(Admin admin, Clock clock) {
+    private long lastRequestNanos;
+    private Map<String, KafkaFuture<TopicDescription>> pending = Map.of();
+
+    /**
+     * Sends no request yet.
+     *
+     * @param rejectsRecreated false if the reader's user compares topic ids itself
+     */
+    DeletedTopics(Admin admin, Clock clock, boolean rejectsRecreated) {
         this.admin = admin;
         this.clock = clock;
-        this.lastAskedNanos = clock.nanoTime();
+        this.rejectsRecreated = rejectsRecreated;
+        this.lastRequestNanos = clock.nanoTime();
     }
 
     /**
-     * Looks at the last answer and asks again when it is time.
+     * Handles the last response, and sends another request when one is due.
      *
-     * @throws UnknownTopicOrPartitionException if some of the topics do not exist any more; names them all
+     * @throws UnknownTopicOrPartitionException naming all deleted topics
+     * @throws InvalidTopicException if a position was carried over into a recreated topic
      */
-    void check(Set<TopicPartition> partitions) {
-        Map<String, KafkaFuture<TopicDescription>> asked = answers;
-        if (!asked.isEmpty() && asked.values().stream().allMatch(KafkaFuture::isDone)) {
-            answers = Map.of();
-            throwIfDeleted(asked);
+    void check(Map<TopicPartition, Long> positions) {
+        Map<String, KafkaFuture<TopicDescription>> responses = pending;
+        if (!responses.isEmpty() && responses.values().stream().allMatch(KafkaFuture::isDone)) {
+            pending = Map.of();
+            handle(responses);
         }
-        if (answers.isEmpty() && !partitions.isEmpty() && clock.nanoTime() - lastAskedNanos > INTERVAL_NANOS) {
-            lastAskedNanos = clock.nanoTime();
-            Set<String> topics = new HashSet<>();
-            partitions.forEach(partition -> topics.add(partition.topic()));
-            answers = admin.describeTopics(topics).topicNameValues();
+        if (pending.isEmpty()
+                && !positions.isEmpty()
+                && (trackNew(positions) || clock.nanoTime() - lastRequestNanos > INTERVAL_NANOS)) {
+            lastRequestNanos = clock.nanoTime();
+            pending = admin.describeTopics(positions.keySet().stream()
+                            .map(TopicPartition::topic)
+                            .collect(Collectors.toSet()))
+                    .topicNameValues();
         }
     }
 
-    private static void throwIfDeleted(Map<String, KafkaFuture<TopicDescription>> asked) {
+    /** Forgets partitions whose positions were given up. */
+    void forget(Set<TopicPartition> partitions) {
+        ids.keySet().removeAll(partitions);
+        suspects.removeAll(partitions);
+    }
+
+    private boolean trackNew(Map<TopicPartition, Long> positions) {
+        int tracked = ids.size();
+        if (rejectsRecreated && tracked < positions.size()) {
+            positions.forEach((partition, position) -> {
+                if (position > 0) {
+                    ids.putIfAbsent(partition, Optional.empty());
+                }
+            });
+        }
+        return ids.size() > tracked;
+    }
+
+    private void handle(Map<String, KafkaFuture<TopicDescription>> responses) {
         Set<String> deleted = new TreeSet<>();
-        asked.forEach((topic, answer) -> {
-            if (isDeleted(answer)) {
+        Map<String, Uuid> current = new HashMap<>();
+        responses.forEach((topic, response) -> {
+            try {
+                current.put(topic, KafkaFailures.await(response).topicId());
+            } catch (UnknownTopicOrPartitionException gone) {
                 deleted.add(topic);
+            } catch (KafkaException failure) {
+                LOG.debug("topic {} will be looked up again", topic, failure);
+            }
+        });
+        ids.replaceAll((partition, id) -> id.or(() -> Optional.ofNullable(current.get(partition.topic()))));
+        ids.forEach((partition, id) -> {
+            Uuid now = current.get(partition.topic());
+            if (now != null && !id.equals(Optional.of(now)) && !suspects.add(partition)) {
+                throw new InvalidTopicException(
+                        "topic " + partition.topic() + " was deleted and recreated while it was read, so its first"
+                                + " records may have been skipped. Reset the application to process it from the start");
             }
         });
         if (!deleted.isEmpty()) {
             throw new UnknownTopicOrPartitionException(
                     "topics that are read were deleted: " + String.join(", ", deleted)
                             + "; create them again, or stop the application and take them out of it");
-        }
-    }
-
-    /** Where the broker could not answer, whether the topic is there shows with the next answer. */
-    private static boolean isDeleted(KafkaFuture<TopicDescription> answer) {
-        try {
-            KafkaFailures.await(answer);
-            return false;
-        } catch (RuntimeException failure) {
-            return failure instanceof UnknownTopicOrPartitionException;
         }
     }
 }

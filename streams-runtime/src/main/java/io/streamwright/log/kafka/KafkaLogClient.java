@@ -128,8 +128,7 @@ final class KafkaLogClient implements LogClient {
         KafkaReader reader = new KafkaReader(
                 make("a consumer", () -> new KafkaConsumer<byte[], byte[]>(config)),
                 config,
-                topics,
-                clock,
+                new DeletedTopics(admin, clock, options.purpose() == ReaderOptions.Purpose.INPUT),
                 () -> readers.remove(opened[0]));
         opened[0] = reader;
         readers.add(reader);

@@ -1,10 +1,10 @@
 package io.streamwright.log.kafka;
 
+import com.google.common.collect.Sets;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.kafka.access.Rights;
-import io.streamwright.loop.Clock;
 import io.streamwright.loop.Owner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +25,7 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -73,14 +74,13 @@ final class KafkaReader implements LogReader {
     KafkaReader(
             Consumer<byte[], byte[]> consumer,
             Map<String, Object> config,
-            KafkaTopics topics,
-            Clock clock,
+            DeletedTopics deletedTopics,
             Runnable onClose) {
         this.consumer = consumer;
         this.clientId = String.valueOf(config.get(ConsumerConfig.CLIENT_ID_CONFIG));
         this.rights = Rights.of(config);
         this.intercepted = config.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
-        this.deletedTopics = new DeletedTopics(topics.admin(), clock);
+        this.deletedTopics = deletedTopics;
         this.onClose = onClose;
     }
 
@@ -104,6 +104,7 @@ final class KafkaReader implements LogReader {
         assigned.clear();
         assigned.addAll(partitions);
         paused.retainAll(assigned);
+        deletedTopics.forget(Sets.difference(positions.keySet(), assigned));
         positions.keySet().retainAll(assigned);
         stableEnds.keySet().retainAll(assigned);
         consumer.assign(positions.keySet());
@@ -186,6 +187,7 @@ final class KafkaReader implements LogReader {
             awaitWakeup(timeout);
             return List.of();
         }
+        deletedTopics.check(positions);
         ConsumerRecords<byte[], byte[]> polled;
         try {
             polled = consumer.poll(timeout);
@@ -195,6 +197,9 @@ final class KafkaReader implements LogReader {
                 close();
             }
             return List.of();
+        } catch (OffsetOutOfRangeException outOfRange) {
+            deletedTopics.forget(outOfRange.partitions());
+            throw outOfRange;
         } catch (TopicAuthorizationException refused) {
             throw rights.explainTopic(refused, AclOperation.READ, refused.unauthorizedTopics());
         }
@@ -208,7 +213,7 @@ final class KafkaReader implements LogReader {
             noteStableEnd(partition, nextOffset);
         }
         if (fetched.isEmpty()) {
-            deletedTopics.check(positions.keySet());
+
             return intercepted ? skippedOffsets() : fetched;
         }
         return fetched;

@@ -1,9 +1,14 @@
 package io.streamwright.log.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +42,38 @@ final class DeletedTopicsTest {
     }
 
     @Test
+    void recreatedTopic_isRejectedUntilItsPositionIsGivenUp() {
+        String address = KafkaBroker.shared().address();
+        var topic = new TopicSpec("deleted-and-recreated", 1, Map.of());
+        Map<TopicPartition, Long> positions = Map.of(new TopicPartition(topic.name(), 0), 3L);
+        try (LogClient log = Logs.open(address, Map.of());
+                Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, address))) {
+            var clock = new FastClock(new AtomicLong());
+            var deleted = new DeletedTopics(admin, clock, true);
+            log.topics().create(topic);
+            checkSeveralTimes(deleted, positions, clock);
+
+            log.topics().delete(topic.name());
+            log.topics().create(topic);
+
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThatThrownBy(() -> deleted.check(positions))
+                            .hasMessageContaining("was deleted and recreated while"));
+            deleted.forget(positions.keySet());
+            checkSeveralTimes(deleted, positions, clock);
+        }
+    }
+
+    /** The clock is read at most twice per request, and never while one is pending. */
+    private static void checkSeveralTimes(DeletedTopics deleted, Map<TopicPartition, Long> positions, FastClock clock) {
+        long end = clock.minutes().get() + 8;
+        await().atMost(LIMIT).until(() -> {
+            deleted.check(positions);
+            return clock.minutes().get() >= end;
+        });
+    }
+
+    @Test
     void allThatWereDeleted_areNamed() throws Exception {
         Map<String, Object> config = Map.of(
                 AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, KafkaBroker.shared().address());
@@ -44,7 +81,7 @@ final class DeletedTopicsTest {
             Stream<NewTopic> created = TOPICS.stream().map(name -> new NewTopic(name, 1, (short) 1));
             admin.createTopics(created.toList()).all().get();
             admin.deleteTopics(TOPICS.subList(0, 2)).all().get();
-            DeletedTopics deleted = new DeletedTopics(admin, new FastClock(new AtomicLong()));
+            DeletedTopics deleted = new DeletedTopics(admin, new FastClock(new AtomicLong()), true);
             Set<TopicPartition> read = Set.of(
                     new TopicPartition("deleted-a", 0),
                     new TopicPartition("deleted-b", 0),
@@ -53,7 +90,8 @@ final class DeletedTopicsTest {
             // brokers hear of new and deleted topics a little later than the controller
             await().atMost(LIMIT)
                     .untilAsserted(() -> assertThat(catchThrowableOfType(
-                                    UnknownTopicOrPartitionException.class, () -> deleted.check(read)))
+                                    UnknownTopicOrPartitionException.class,
+                                    () -> deleted.check(Maps.toMap(read, partition -> 0L))))
                             .hasMessageContaining("deleted: deleted-a, deleted-b;"));
         }
     }
