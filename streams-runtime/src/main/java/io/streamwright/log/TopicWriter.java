@@ -11,7 +11,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApplicationRecoverableException;
@@ -28,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nobody sees a record before it is committed. A program that copies a file into a topic exactly once opens the writer with a
  * name of its own, asks {@link #committedPosition} where to go on, and passes the position to {@link #commit(String)}, which
- * commits both or neither.
+ * commits both or neither. On Kafka, where offsets expire, positions are also kept in the topic
+ * {@code __streamwright-positions-<topic>}.
  *
  * <p>After a failure the writer drops what was written since the last commit and goes on with the next record. Where it cannot
  * (another writer took the name over, or the answer to a commit was lost) every later call fails and says to open it again.
@@ -50,6 +50,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     private final Target<K, V> target;
     private final String writerId;
     private final TransactionalWriter writer;
+    private final WriterPosition positions;
     private final Owner owner;
     private final Transaction transaction = new Transaction();
 
@@ -58,6 +59,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         this.ownsClient = ownsClient;
         this.writerId = writerId;
         this.target = target;
+        this.positions = new WriterPosition(client, target.topic, writerId);
         this.owner = new Owner("writer of topic " + target.topic);
         this.writer = client.openWriter(new WriterOptions(
                 writerId,
@@ -203,11 +205,12 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         beginUnlessOpen();
         transaction.positionsUsed = true;
         try {
-            writer.addOffsets(Map.of(target.positionKey(), new OffsetAndMetadata(0, position)), new NoMember(writerId));
+            positions.add(writer, position);
         } catch (KafkaException failure) {
             throw abandoned(failure);
         }
         commit();
+        positions.committed();
     }
 
     /**
@@ -220,10 +223,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         owner.check();
         checkUsable();
         transaction.positionsUsed = true;
-        OffsetAndMetadata committed = client.topics()
-                .committedOffsets(writerId, target.positionKeys())
-                .get(target.positionKey());
-        return Optional.ofNullable(committed).map(OffsetAndMetadata::metadata);
+        return positions.read();
     }
 
     /** Aborts, so that the writer can go on after the caller has dealt with the failure; returns the failure. */
@@ -429,14 +429,6 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         void nextKeylessPartition() {
             keylessPartition = (keylessPartition + 1) % partitions.length;
             keylessBytes = 0;
-        }
-
-        TopicPartition positionKey() {
-            return partitions[0];
-        }
-
-        Set<TopicPartition> positionKeys() {
-            return Set.of(partitions[0]);
         }
     }
 }

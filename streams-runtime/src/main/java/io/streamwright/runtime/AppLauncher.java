@@ -26,6 +26,7 @@ import io.streamwright.runtime.disk.AbandonedState;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.GroupSeat;
 import io.streamwright.runtime.group.SharedPlan;
+import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
 import io.streamwright.runtime.standby.LocalState;
 import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
@@ -118,6 +119,12 @@ final class AppLauncher {
                 () -> topics.createMissing(plan.current().internalTopics()));
         app.stopOnRelease(abandoned::close);
         app.joined(calls.make("join the group", () -> log.join(member(plan), seat)));
+        // After joining, because offsets cannot expire from then on.
+        var offsets = new ExpiredOffsetsCheck(log.forBookkeeping(), settings.applicationId(), factory.offsetHistory());
+        calls.run(
+                "check the committed offsets",
+                () -> offsets.verify(infos(plan).values(), plan.current().internalTopics()));
+
         Optional<GlobalFactory.Opened> globals = globals(app, plan.current());
         Standbys standbys = standbys(log, seat, localState, opener);
         app.standbys(standbys);

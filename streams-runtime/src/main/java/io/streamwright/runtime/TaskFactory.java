@@ -6,7 +6,9 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.topics.RepartitionPurge;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.TaskStore;
@@ -55,6 +57,7 @@ final class TaskFactory {
     private final LogClient log;
     private final Supplier<GroupMembership> membership;
     private final TopicSetup topics;
+    private final OffsetHistory offsetHistory;
     private final RestoreProgress restoreProgress;
     private final TaskDefinition.GlobalStores globals;
 
@@ -74,6 +77,8 @@ final class TaskFactory {
         this.log = log;
         this.membership = membership;
         this.topics = topics;
+        this.offsetHistory =
+                new OffsetHistory(log.topics(), settings.applicationId(), settings.stateDirectory(), Clock.system());
         this.restoreProgress = restoreProgress;
         this.globals = globals;
     }
@@ -153,7 +158,8 @@ final class TaskFactory {
                 stores(planned),
                 restoredThrough(planned),
                 globals,
-                offsetResets(planned));
+                offsetResets(planned),
+                input -> offsetHistory.requireNeverCommitted(Set.of(input)));
     }
 
     private TaskEnvironment environment(PlannedTask planned, WorkerSupport support) {
@@ -166,6 +172,10 @@ final class TaskFactory {
                 settings.valueSerde().get(),
                 support.clock(),
                 support.metrics());
+    }
+
+    OffsetHistory offsetHistory() {
+        return offsetHistory;
     }
 
     /** Makes what drops consumed records of the program's repartition topics. */

@@ -335,6 +335,7 @@ final class Worker {
         if (!task.isClosed()) {
             purge.note(task.id(), task::committedOffsets, nowMs);
         }
+        factory.offsetHistory().note(task::committedOffsets, task.isClosed());
         TaskStatus status = task.status();
         support.board().publish(new StatusBoard.TaskStatusReport(task.id(), status));
         scheduled.meter().report(status.counters());

@@ -133,7 +133,11 @@ public final class Task {
             this.inputs = new TaskInputs(
                     id,
                     new InputQueues(queues, settings.maxIdleMs()),
-                    new StartOffsets(resources.log().topics(), definition.offsetResets(), environment.clock()),
+                    new StartOffsets(
+                            resources.log().topics(),
+                            definition.offsetResets(),
+                            definition.requireNeverCommitted(),
+                            environment.clock()),
                     input,
                     settings.maxBufferedRecords());
             this.pipeline = new RecordPipeline(definition, settings, context, graph, faults, inputs);

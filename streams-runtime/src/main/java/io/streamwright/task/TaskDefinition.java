@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -22,6 +23,7 @@ import org.apache.kafka.common.TopicPartition;
  *     records as they are
  * @param globals the application's global stores
  * @param offsetResets where to begin a partition without a committed offset; the earliest record if it is missing
+ * @param requireNeverCommitted throws for a partition whose committed offset is missing because it has expired
  */
 public record TaskDefinition(
         SubTopology subTopology,
@@ -29,7 +31,8 @@ public record TaskDefinition(
         List<TaskStore> stores,
         Map<String, String> restoredThrough,
         GlobalStores globals,
-        Map<TopicPartition, AutoOffsetReset> offsetResets) {
+        Map<TopicPartition, AutoOffsetReset> offsetResets,
+        Consumer<TopicPartition> requireNeverCommitted) {
     public TaskDefinition {
         inputs = Collections.unmodifiableMap(new LinkedHashMap<>(inputs));
         stores = List.copyOf(stores);

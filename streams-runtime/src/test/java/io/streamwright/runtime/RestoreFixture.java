@@ -1,20 +1,26 @@
 package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
+import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.state.QueryableStoreTypes;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.kafka.clients.admin.Admin;
@@ -78,6 +84,20 @@ abstract class RestoreFixture {
 
     void writeOnes(int count) {
         harness.write(input, Collections.nCopies(count, new ProducerRecord<>(input, 0, 0L, "a", "1")));
+    }
+
+    /** Appends until the writer has sent a batch. */
+    void leaveTransactionOpen(TransactionalWriter writer, TopicPartition partition) {
+        LogTopics topics = harness.log().topics();
+        Map<TopicPartition, Long> before = topics.stableOffsets(Set.of(partition));
+        writer.begin();
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(AppHarness.LONG)
+                .until(() -> {
+                    writer.append(partition, 0, new byte[] {'a'}, new byte[300_000], LogRecord.NO_HEADERS);
+                    return !topics.endOffsets(Set.of(partition)).equals(before);
+                });
     }
 
     Properties settings(String disk, String... more) {

@@ -12,8 +12,6 @@ import io.streamwright.Topology;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.errors.StateStoreRestoringException;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
@@ -24,7 +22,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -87,19 +84,6 @@ final class RestoreTest extends RestoreFixture {
         return harness.log().openWriter(new WriterOptions(id + "-foreign", Duration.ofMinutes(5), AppHarness.LONG));
     }
 
-    /** Appends until the writer has sent a batch. */
-    private void leaveTransactionOpen(TransactionalWriter writer, TopicPartition partition) {
-        LogTopics topics = harness.log().topics();
-        Map<TopicPartition, Long> before = topics.stableOffsets(Set.of(partition));
-        writer.begin();
-        await().pollInSameThread()
-                .pollInterval(Duration.ofMillis(20))
-                .atMost(AppHarness.LONG)
-                .until(() -> {
-                    writer.append(partition, 0, new byte[] {'a'}, new byte[300_000], LogRecord.NO_HEADERS);
-                    return !topics.endOffsets(Set.of(partition)).equals(before);
-                });
-    }
 
     private static void awaitBlockedRestore(StreamsApp app, String restoredValue) {
         var stale = StoreQueryParameters.fromNameAndType(STORE, QueryableStoreTypes.<String, String>keyValueStore())

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -20,6 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 public final class StartOffsets {
     private final LogTopics topics;
     private final Map<TopicPartition, AutoOffsetReset> resets;
+    private final Consumer<TopicPartition> requireNeverCommitted;
     private final Clock clock;
     private final Map<TopicPartition, Long> chosen = new HashMap<>();
 
@@ -28,9 +30,15 @@ public final class StartOffsets {
      *
      * @param topics says what the log holds
      * @param resets what sources ask for, by partition
+     * @param requireNeverCommitted throws if a partition's committed offset was lost
      * @param clock what an age is counted back from
      */
-    public StartOffsets(LogTopics topics, Map<TopicPartition, AutoOffsetReset> resets, Clock clock) {
+    public StartOffsets(
+            LogTopics topics,
+            Map<TopicPartition, AutoOffsetReset> resets,
+            Consumer<TopicPartition> requireNeverCommitted,
+            Clock clock) {
+        this.requireNeverCommitted = requireNeverCommitted;
         this.topics = topics;
         this.clock = clock;
         this.resets = Map.copyOf(resets);
@@ -41,16 +49,14 @@ public final class StartOffsets {
      * until an offset is committed: what was chosen once is not chosen anew because a transaction was taken back.
      */
     public long of(TopicPartition partition) {
-        Long known = chosen.get(partition);
-        long offset = known == null ? choose(partition) : known;
-        chosen.put(partition, offset);
-        return offset;
+        requireNeverCommitted.accept(partition);
+        return chosen.computeIfAbsent(partition, this::choose);
     }
 
     /** Chooses anew, because what was chosen or committed is not on the log any more. */
     public long again(TopicPartition partition) {
         chosen.remove(partition);
-        return of(partition);
+        return chosen.computeIfAbsent(partition, this::choose);
     }
 
     private long choose(TopicPartition partition) {

@@ -1,0 +1,137 @@
+package io.streamwright.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Suppliers;
+import io.streamwright.log.scan.CommittedScan;
+import io.streamwright.loop.Clock;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the position of a {@link TopicWriter} in the writer's transactions.
+ *
+ * <p>The position is the metadata of a committed offset. Where offsets expire, a copy goes to a compacted topic, which is
+ * read only if the offset is missing. Its key includes the topic id, so that a recreated topic starts without positions.
+ *
+ * <p>Owner: the writer.
+ */
+final class WriterPosition {
+    private static final Logger LOG = LoggerFactory.getLogger(WriterPosition.class);
+    private static final String BACKUP_PREFIX = "__streamwright-positions-";
+    private static final Map<String, String> BACKUP_CONFIG = Map.of(
+            TopicConfig.CLEANUP_POLICY_CONFIG,
+            TopicConfig.CLEANUP_POLICY_COMPACT,
+            TopicConfig.SEGMENT_BYTES_CONFIG,
+            Integer.toString(50 << 20));
+
+    private final LogClient log;
+    private final String writerId;
+    private final TopicPartition offsetKey;
+    private final TopicPartition backup;
+    /** Empty if no copy is kept. */
+    private final Supplier<Optional<byte[]>> backupKey = Suppliers.memoize(this::openBackup);
+
+    private boolean hasCommitted;
+
+    WriterPosition(LogClient log, String topic, String writerId) {
+        this.log = log;
+        this.writerId = writerId;
+        this.offsetKey = new TopicPartition(topic, 0);
+        this.backup = new TopicPartition(BACKUP_PREFIX + topic, 0);
+    }
+
+    /** Adds a position to the open transaction. */
+    void add(TransactionalWriter writer, String position) {
+        backupKey
+                .get()
+                .ifPresent(key -> writer.append(
+                        backup, Clock.system().nowMs(), key, position.getBytes(UTF_8), LogRecord.NO_HEADERS));
+        writer.addOffsets(Map.of(offsetKey, new OffsetAndMetadata(0, position)), new NoMember(writerId));
+    }
+
+    /** Notes that a position is committed. */
+    void committed() {
+        hasCommitted = true;
+    }
+
+    /** Returns the last committed position; empty if there never was one. */
+    Optional<String> read() {
+        Optional<String> position = Optional.ofNullable(log.topics()
+                        .committedOffsets(writerId, Set.of(offsetKey))
+                        .get(offsetKey))
+                .map(OffsetAndMetadata::metadata)
+                .or(() -> backupKey.get().flatMap(this::readBackup));
+        if (position.isEmpty() && hasCommitted) {
+            throw new InvalidConfigurationException("the position of writer " + writerId
+                    + " has expired (offsets.retention.minutes), and topic " + backup.topic()
+                    + " has no copy. Starting over would duplicate records: commit the last position again");
+        }
+        hasCommitted = position.isPresent();
+        return position;
+    }
+
+    private Optional<String> readBackup(byte[] key) {
+        AtomicReference<Optional<byte[]>> last = new AtomicReference<>(Optional.empty());
+        long endOffset =
+                Objects.requireNonNull(log.topics().endOffsets(Set.of(backup)).get(backup));
+        CommittedScan.scan(log, backup, endOffset, record -> {
+            if (Arrays.equals(record.key(), key)) {
+                last.set(Optional.ofNullable(record.value()));
+            }
+            return true;
+        });
+        return Objects.requireNonNull(last.get()).map(bytes -> new String(bytes, UTF_8));
+    }
+
+    private Optional<byte[]> openBackup() {
+        LogTopics topics = log.topics();
+        if (!topics.expiresOffsets()) {
+            return Optional.empty();
+        }
+        try {
+            createBackupTopic(topics);
+            if (!topics.mayReadAndWrite(backup.topic())) {
+                return withoutBackup("an ACL is missing");
+            }
+        } catch (InvalidConfigurationException | PolicyViolationException denied) {
+            return withoutBackup(denied.toString());
+        }
+        Uuid topicId = topics.topicIds(Set.of(offsetKey.topic())).getOrDefault(offsetKey.topic(), Uuid.ZERO_UUID);
+        return Optional.of((topicId + " " + writerId).getBytes(UTF_8));
+    }
+
+    private void createBackupTopic(LogTopics topics) {
+        try {
+            if (!topics.names().contains(backup.topic())) {
+                topics.create(new TopicSpec(backup.topic(), 1, BACKUP_CONFIG));
+            }
+        } catch (TopicExistsException raced) {
+            LOG.debug("another writer created topic {}", backup.topic(), raced);
+        }
+    }
+
+    private Optional<byte[]> withoutBackup(String reason) {
+        LOG.warn(
+                "the position of writer {} expires offsets.retention.minutes after its last commit. To keep it,"
+                        + " create topic {} with cleanup.policy=compact and allow READ and WRITE on it: {}",
+                writerId,
+                backup.topic(),
+                reason);
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,112 @@
+package io.streamwright.runtime.offsets;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.scan.CommittedScan;
+import io.streamwright.processor.assignment.TaskInfo;
+import io.streamwright.processor.assignment.TaskTopicPartition;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
+
+/**
+ * Refuses to start an application whose committed offsets have expired. It covers all tasks before any of them opens,
+ * because a stateless task would otherwise repeat its input into the repartition topic of a stateful one.
+ *
+ * <p>The evidence is the local {@link OffsetHistory}, or a committed record in an internal topic: the transaction that
+ * wrote it also committed offsets.
+ */
+public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory history) {
+
+    /**
+     * Checks the inputs of all tasks. The internal topics must exist.
+     *
+     * @throws io.streamwright.errors.StreamsException if offsets were lost
+     */
+    public void verify(Collection<TaskInfo> tasks, Collection<TopicSpec> internalTopics) {
+        if (!log.topics().expiresOffsets() || tasks.isEmpty()) {
+            return;
+        }
+        Set<TopicPartition> inputs = partitions(tasks, TaskTopicPartition::isSource);
+        Map<TopicPartition, Long> committed =
+                Maps.transformValues(log.topics().lastCommittedOffsets(groupId), OffsetAndMetadata::offset);
+        history.requireNeverCommitted(Sets.difference(inputs, committed.keySet()));
+        // Offsets of former inputs explain state without offsets: the topology now reads other topics.
+        if (inputs.containsAll(committed.keySet())) {
+            Set<String> internal = internalTopics.stream().map(TopicSpec::name).collect(Collectors.toSet());
+            if (committed.isEmpty()) {
+                requireUnwritten(
+                        inputs,
+                        partitions(
+                                tasks,
+                                used -> internal.contains(used.topicPartition().topic())));
+            } else {
+                tasks.forEach(task -> verifyTask(task, committed.keySet()));
+            }
+        }
+        history.note(() -> Maps.filterKeys(committed, inputs::contains), true);
+    }
+
+    private void verifyTask(TaskInfo task, Set<TopicPartition> committed) {
+        Set<TopicPartition> inputs = partitions(List.of(task), TaskTopicPartition::isSource);
+        if (Collections.disjoint(inputs, committed)) {
+            requireUnwritten(inputs, partitions(List.of(task), used -> !used.isSource()));
+        }
+    }
+
+    private void requireUnwritten(Set<TopicPartition> inputs, Set<TopicPartition> internal) {
+        Map<TopicPartition, Long> written = Maps.filterValues(log.topics().stableOffsets(internal), end -> end > 0);
+        if (written.isEmpty()) {
+            return;
+        }
+        List<String> atRisk = log.topics().endOffsets(inputs).entrySet().stream()
+                .filter(input -> input.getValue() > 0 && !history.contains(input.getKey()))
+                .map(input -> input.getKey().toString())
+                .sorted()
+                .toList();
+        if (atRisk.isEmpty()) {
+            return;
+        }
+        Map<TopicPartition, Long> starts = log.topics().startOffsets(written.keySet());
+        Optional<TopicPartition> witness = written.entrySet().stream()
+                .filter(end ->
+                        starts.getOrDefault(end.getKey(), 0L) > 0 || hasCommittedRecord(end.getKey(), end.getValue()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+        if (witness.isPresent() && !hasOffsetsByNow(inputs)) {
+            throw new ExpiredOffsetsException(groupId, atRisk, "the application has written " + witness.get());
+        }
+    }
+
+    /** A crash during the very first transaction leaves only aborted records. */
+    private boolean hasCommittedRecord(TopicPartition partition, long endOffset) {
+        return !CommittedScan.scan(log, partition, endOffset, record -> false);
+    }
+
+    /** Another instance may have made the first commit during the check. */
+    private boolean hasOffsetsByNow(Set<TopicPartition> inputs) {
+        try {
+            return !log.topics().committedOffsets(groupId, inputs).isEmpty();
+        } catch (UnstableOffsetCommitException beingCommitted) {
+            return true;
+        }
+    }
+
+    private static Set<TopicPartition> partitions(Collection<TaskInfo> tasks, Predicate<TaskTopicPartition> wanted) {
+        return tasks.stream()
+                .flatMap(task -> task.topicPartitions().stream())
+                .filter(wanted)
+                .map(TaskTopicPartition::topicPartition)
+                .collect(Collectors.toSet());
+    }
+}

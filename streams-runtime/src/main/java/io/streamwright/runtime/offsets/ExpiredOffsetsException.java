@@ -1,0 +1,17 @@
+package io.streamwright.runtime.offsets;
+
+import io.streamwright.errors.StreamsException;
+import java.util.Collection;
+
+/** The application has processed input for which its group no longer has committed offsets. */
+final class ExpiredOffsetsException extends StreamsException {
+    private static final long serialVersionUID = 1L;
+
+    ExpiredOffsetsException(String groupId, Collection<?> partitions, String evidence) {
+        super("group " + groupId + " has no committed offsets for " + partitions + ", although " + evidence
+                + ". They have expired (offsets.retention.minutes) or were deleted, so starting would repeat or skip"
+                + " records. Set the offsets at which processing stopped (for a new topic, its start) with"
+                + " kafka-consumer-groups.sh --reset-offsets, or reset the application together with its input topics"
+                + " to process them again. Deleting local state does not repair this");
+    }
+}

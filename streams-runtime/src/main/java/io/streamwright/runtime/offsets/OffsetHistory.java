@@ -1,0 +1,172 @@
+package io.streamwright.runtime.offsets;
+
+import io.streamwright.errors.StreamsException;
+import io.streamwright.log.LogTopics;
+import io.streamwright.loop.Clock;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Remembers in a local file that the application has committed offsets, so that their expiry is not taken for a first
+ * start. It is never used to continue from, because another instance may have committed later offsets.
+ *
+ * <p>Each line has a topic, its id, a partition and the last offset seen. Thread-safe: one lock.
+ */
+public final class OffsetHistory {
+    /** The file's name in the application's state directory. */
+    public static final String FILE = "committed-offsets";
+
+    private static final Logger LOG = LoggerFactory.getLogger(OffsetHistory.class);
+    private static final Pattern LINE = Pattern.compile("(\\S+) (\\S+) (\\d{1,9}) (\\d{1,18})");
+    private static final long SAVE_INTERVAL_MS = 60_000;
+
+    private final LogTopics topics;
+    private final String groupId;
+    private final Path directory;
+    private final Clock clock;
+    private final Map<TopicPartition, Seen> seen = new HashMap<>();
+    private final Map<String, String> topicIds = new HashMap<>();
+    private boolean unsaved;
+    private long savedAtMs;
+    private long retryAtMs = Long.MIN_VALUE;
+
+    /** Reads the file, if there is one. On a log whose offsets never expire, nothing is read or written. */
+    public OffsetHistory(LogTopics topics, String groupId, Path directory, Clock clock) {
+        this.topics = topics;
+        this.groupId = groupId;
+        this.directory = directory;
+        this.clock = clock;
+        if (topics.expiresOffsets() && Files.exists(directory.resolve(FILE))) {
+            load(directory.resolve(FILE));
+        }
+    }
+
+    private void load(Path file) {
+        try {
+            for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
+                Matcher fields = LINE.matcher(line);
+                if (fields.matches()) {
+                    seen.put(
+                            new TopicPartition(fields.group(1), Integer.parseInt(fields.group(3))),
+                            new Seen(fields.group(2), Long.parseLong(fields.group(4))));
+                } else {
+                    LOG.warn("a damaged line of {} is ignored", file);
+                }
+            }
+        } catch (IOException e) {
+            throw new StreamsException("cannot read " + file + ": " + e, e);
+        }
+    }
+
+    /**
+     * Notes committed offsets. A new partition is saved at once, and a later offset once a minute.
+     *
+     * @param isFinal whether to save at once in any case, as when a task closes
+     */
+    public void note(Supplier<Map<TopicPartition, Long>> committed, boolean isFinal) {
+        if (topics.expiresOffsets()) {
+            update(committed.get(), isFinal, TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()));
+        }
+    }
+
+    private synchronized void update(Map<TopicPartition, Long> committed, boolean isFinal, long nowMs) {
+        if (nowMs < retryAtMs) {
+            return;
+        }
+        boolean isDue = isFinal || nowMs - savedAtMs >= SAVE_INTERVAL_MS;
+        try {
+            for (Map.Entry<TopicPartition, Long> offset : committed.entrySet()) {
+                Seen next =
+                        new Seen(topicIds.computeIfAbsent(offset.getKey().topic(), this::lookUpId), offset.getValue());
+                Seen before = seen.put(offset.getKey(), next);
+                unsaved |= !next.equals(before);
+                isDue |= before == null || !before.topicId().equals(next.topicId());
+            }
+            if (unsaved && isDue) {
+                save();
+                unsaved = false;
+                savedAtMs = nowMs;
+            }
+        } catch (IOException | KafkaException e) {
+            // A stateless application may run on a read-only file system.
+            LOG.atLevel(retryAtMs == Long.MIN_VALUE ? Level.WARN : Level.DEBUG)
+                    .log(
+                            "cannot update {}, so expired offsets may go unnoticed: {}",
+                            directory.resolve(FILE),
+                            e.toString());
+            retryAtMs = nowMs + SAVE_INTERVAL_MS;
+        }
+    }
+
+    private void save() throws IOException {
+        List<String> lines = new ArrayList<>();
+        seen.forEach((partition, last) -> lines.add(
+                partition.topic() + " " + last.topicId() + " " + partition.partition() + " " + last.offset()));
+        Collections.sort(lines);
+        Path next = Files.write(Files.createDirectories(directory).resolve(FILE + ".tmp"), lines);
+        Files.move(next, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private String lookUpId(String topic) {
+        return topics.topicIds(Set.of(topic))
+                .getOrDefault(topic, Uuid.ZERO_UUID)
+                .toString();
+    }
+
+    /** Returns whether an offset was seen for a partition of this name. */
+    synchronized boolean contains(TopicPartition partition) {
+        return seen.containsKey(partition);
+    }
+
+    /**
+     * Checks partitions that have no committed offset. Those that are empty or belong to a recreated topic pass.
+     *
+     * @throws StreamsException if one of them had an offset
+     */
+    public synchronized void requireNeverCommitted(Collection<TopicPartition> partitions) {
+        List<TopicPartition> known =
+                partitions.stream().filter(seen::containsKey).toList();
+        if (known.isEmpty()) {
+            return;
+        }
+        known.stream().map(TopicPartition::topic).distinct().forEach(topic -> topicIds.put(topic, lookUpId(topic)));
+        Map<String, Long> lost = new TreeMap<>();
+        topics.endOffsets(known).forEach((partition, end) -> {
+            Seen last = Objects.requireNonNull(seen.get(partition));
+            if (end > 0 && last.topicId().equals(topicIds.get(partition.topic()))) {
+                lost.put(partition.toString(), last.offset());
+            }
+        });
+        if (!lost.isEmpty()) {
+            throw new ExpiredOffsetsException(
+                    groupId,
+                    lost.keySet(),
+                    "this instance saw " + lost
+                            + " (later ones may have followed on another instance or before a crash)");
+        }
+    }
+
+    private record Seen(String topicId, long offset) {}
+}
