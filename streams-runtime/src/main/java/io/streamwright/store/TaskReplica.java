@@ -3,7 +3,9 @@ package io.streamwright.store;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.store.changelog.Divergence;
 import io.streamwright.store.changelog.Replica;
+import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.Checkpoint;
+import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +46,13 @@ public final class TaskReplica implements Replica {
     @Override
     public long position(TopicPartition partition) {
         return store.position();
+    }
+
+    @Override
+    public boolean hasEntriesOfInternalTopic() {
+        try (BytesIterator entries = store.storage().store(name()).iterate(KeyRange.ALL, true)) {
+            return store.definition().writesChangelog() && entries.isValid();
+        }
     }
 
     @Override

@@ -15,6 +15,8 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.StartingPoint;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.QueryableStoreTypes;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -83,7 +86,6 @@ final class RestoreTest extends RestoreFixture {
     private TransactionalWriter foreignWriter() {
         return harness.log().openWriter(new WriterOptions(id + "-foreign", Duration.ofMinutes(5), AppHarness.LONG));
     }
-
 
     private static void awaitBlockedRestore(StreamsApp app, String restoredValue) {
         var stale = StoreQueryParameters.fromNameAndType(STORE, QueryableStoreTypes.<String, String>keyValueStore())
@@ -162,6 +164,23 @@ final class RestoreTest extends RestoreFixture {
         run(sum(), "elsewhere");
 
         assertThat(run(sum(), "old")).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2}) // a second run moves the position past the last commit marker
+    void embeddedResetThatMissesTheStateDirectory_stillStartsFromAnEmptyStore(int runs) throws Exception {
+        connect(LogKind.EMBEDDED);
+        writeOnes(3);
+        for (int run = 0; run < runs; run++) {
+            run(sum(), "old");
+        }
+        Files.move(directory.resolve("old"), directory.resolve("missed"));
+
+        ApplicationReset.of(settings("old"))
+                .reading(Set.of(input), StartingPoint.earliest())
+                .run();
+
+        assertThat(run(sum(), "missed")).isEqualTo(Map.of("a", "3"));
     }
 
     private void replaceLog() throws IOException {

@@ -91,6 +91,14 @@ final class ChangelogFollowerTest {
     }
 
     @Test
+    void completeStateWhoseChangelogHasExpired_isKept() {
+        commitThirdRow();
+        changelog.startAt(4);
+
+        assertThat(reopen(Role.RESTORE)).containsExactly("a", "b", "c");
+    }
+
+    @Test
     void commit_renewsTheCheckpoint() {
         clock.advance(RETENTION);
         commitThirdRow();

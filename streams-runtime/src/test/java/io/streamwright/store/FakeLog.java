@@ -165,6 +165,11 @@ final class FakeLog implements LogClient {
         }
 
         @Override
+        public boolean canDelete() {
+            return true;
+        }
+
+        @Override
         public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> asked, long timestampMs) {
             throw new UnsupportedOperationException();
         }

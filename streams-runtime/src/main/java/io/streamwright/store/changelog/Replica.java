@@ -21,6 +21,11 @@ public interface Replica {
     /** Returns the next offset that is not in the store; 0 for an empty store. */
     long position(TopicPartition partition);
 
+    /** Returns whether the store has entries and its topic is an internal changelog, which an application reset empties. */
+    default boolean hasEntriesOfInternalTopic() {
+        return false;
+    }
+
     /** Returns the evidence for the positions; empty if there is none. */
     Optional<Checkpoint> checkpoint();
 

@@ -101,11 +101,23 @@ final class ReplicaVerifier {
             return Optional.of(
                     new Divergence(Kind.REWOUND, where + ", whose committed offset is " + bounds.endOffset(partition)));
         }
-        if (position > 0 && position < bounds.startOffset(partition)) {
+        if (position > 0 && isCutOff(position, bounds.startOffset(partition))) {
             return Optional.of(
                     new Divergence(Kind.OUTDATED, where + ", which starts at " + bounds.startOffset(partition)));
         }
         return Optional.empty();
+    }
+
+    private boolean isCutOff(long position, long startOffset) {
+        if (!topics.canDelete()) {
+            // On such a log a reset deletes the records instead of the topic, so the topic id stays.
+            return position < startOffset || (position == startOffset && replica.hasEntriesOfInternalTopic());
+        }
+        // Retention may have removed nothing more than the commit marker that follows the position.
+        long completeUpTo = replica.partitions().size() == 1
+                ? replica.checkpoint().map(Checkpoint::endOffset).orElse(0L)
+                : 0;
+        return Math.max(position, completeUpTo) < startOffset;
     }
 
     private Optional<Divergence> outdated(ChangelogBounds bounds) {
