@@ -43,13 +43,18 @@ public record DataDirectory(Path path, String logAddress, Path state) {
             Files.delete(Files.createTempFile(path, "writable", ".tmp"));
             return arguments
                     .text(Option.BOOTSTRAP_SERVER)
-                    .map(servers -> new DataDirectory(path, servers, path.resolve("state-of-kafka")))
+                    .map(servers -> onKafka(path, servers))
                     .orElseGet(() -> new DataDirectory(path));
         } catch (InvalidPathException | IOException e) {
             throw new UsageException("data directory " + text + " cannot be written to ("
                     + (e instanceof AccessDeniedException ? "permission denied" : Explanation.of(e))
                     + "); choose another with " + Option.DATA.usage());
         }
+    }
+
+    /** Keeps the topics on brokers, and only the state in a directory. */
+    public static DataDirectory onKafka(Path path, String servers) {
+        return new DataDirectory(path, servers, path.resolve("state-of-kafka"));
     }
 
     /** Returns the settings of an application on that log, which keeps its state beside it. */

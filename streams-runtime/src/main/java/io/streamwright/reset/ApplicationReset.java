@@ -1,5 +1,8 @@
 package io.streamwright.reset;
 
+import com.google.common.base.Strings;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
@@ -8,12 +11,17 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.Pause;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.disk.StateDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,15 +34,16 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets an application that is stopped begin anew, as {@code kafka-streams-application-reset.sh} does: sets the committed offsets of its
+ * Resets a stopped application, as {@code kafka-streams-application-reset.sh} does: sets the committed offsets of its
  * input, deletes its internal topics, and its state on this machine.
  *
- * <p>What it has written to other topics stays. Other machines keep their state: call {@code StreamsApp.cleanUp()} there before the next
+ * <p>Output topics stay. Other machines keep their state: call {@code StreamsApp.cleanUp()} there before the next
  * start, or delete the directory.
  *
  * <p>Thread-safe: immutable.
@@ -42,38 +51,78 @@ import org.slf4j.LoggerFactory;
 public final class ApplicationReset {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationReset.class);
     private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final long POLL_MS = 100;
+    private static final int MAX_LISTED_IDS = 20;
+    private static final String CHANGELOG_SUFFIX = "-changelog";
 
     private final StreamsConfig settings;
-    private final Set<String> inputTopics;
+
+    /** Empty for all topics that the application has committed offsets for. */
+    private final Optional<Set<String>> inputTopics;
+
     private final StartingPoint from;
     private final Optional<Set<String>> internalTopics;
 
     private ApplicationReset(
-            StreamsConfig settings, Set<String> inputTopics, StartingPoint from, Optional<Set<String>> internalTopics) {
+            StreamsConfig settings,
+            Optional<Set<String>> inputTopics,
+            StartingPoint from,
+            Optional<Set<String>> internalTopics) {
         this.settings = settings;
-        this.inputTopics = Set.copyOf(inputTopics);
+        this.inputTopics = inputTopics.map(Set::copyOf);
         this.from = from;
         this.internalTopics = internalTopics.map(Set::copyOf);
     }
 
     /**
-     * Returns the reset of an application, with all its internal topics and without input.
+     * Returns a reset that deletes all internal topics and keeps all input offsets.
      *
-     * @param settings those that it runs with: {@code application.id}, {@code bootstrap.servers}, and what else its clients need
-     * @throws org.apache.kafka.common.config.ConfigException if one of them cannot be
+     * @param settings the application's: {@code application.id}, {@code bootstrap.servers}, {@code state.dir} and client settings
+     * @throws org.apache.kafka.common.config.ConfigException if a setting is invalid
      */
     public static ApplicationReset of(Map<?, ?> settings) {
-        return new ApplicationReset(new StreamsConfig(settings), Set.of(), StartingPoint.earliest(), Optional.empty());
+        return new ApplicationReset(
+                new StreamsConfig(settings), Optional.of(Set.of()), StartingPoint.earliest(), Optional.empty());
     }
 
-    /** Returns the same with topics that are to be read again from somewhere; other input is read on from where it was. */
+    /** Returns a copy that moves the offsets of these input topics. Other inputs keep theirs. */
     public ApplicationReset reading(Set<String> topics, StartingPoint start) {
-        return new ApplicationReset(settings, topics, start, internalTopics);
+        return new ApplicationReset(settings, Optional.of(topics), start, internalTopics);
     }
 
-    /** Returns the same with these internal topics alone. */
+    /** Returns a copy that moves the offsets of all input topics for which the application has committed any. */
+    public ApplicationReset readingAllInputs(StartingPoint start) {
+        return new ApplicationReset(settings, Optional.empty(), start, internalTopics);
+    }
+
+    /** Returns a copy that deletes only these internal topics, and the deployment record. */
     public ApplicationReset deletingOnly(Set<String> topics) {
         return new ApplicationReset(settings, inputTopics, from, Optional.of(topics));
+    }
+
+    /**
+     * Guards against a mistyped id. Without this check, a reset sets the start offsets of an application that has never run.
+     *
+     * @throws IllegalArgumentException if the application has no offsets and no internal topics; the message lists known ids
+     */
+    public void requireKnownApplication() {
+        try (LogClient log = open()) {
+            if (!log.topics().lastCommittedOffsets(applicationId()).isEmpty()
+                    || !OwnTopics.find(log, applicationId(), Set.of()).names().isEmpty()) {
+                return;
+            }
+            Set<String> ids = new TreeSet<>(log.topics().groupIds());
+            ids.remove(applicationId());
+            List<String> closest = ids.stream()
+                    .sorted(Comparator.comparingInt(
+                            id -> -Strings.commonPrefix(id, applicationId()).length()))
+                    .limit(MAX_LISTED_IDS)
+                    .toList();
+            throw new IllegalArgumentException("application " + applicationId()
+                    + " has no offsets and no internal topics at " + settings.bootstrapServers()
+                    + ", so nothing was reset. Known application and group ids: " + closest
+                    + (ids.size() > closest.size() ? " and " + (ids.size() - closest.size()) + " more" : ""));
+        }
     }
 
     /**
@@ -102,23 +151,46 @@ public final class ApplicationReset {
     public ResetPlan run() {
         try (LogClient log = open();
                 GroupMembership place = join(log)) {
+            awaitTransactions(log.topics(), plan(log));
             ResetPlan plan = plan(log);
             plan.lines().forEach(line -> LOG.info("reset of application {}: {}", applicationId(), line));
+            plan.keptLines().forEach(line -> LOG.warn("reset of application {}: {}", applicationId(), line));
             plan.state().ifPresent(directory -> new StateDirectory(directory).delete());
-            plan.deletedTopics().forEach(log.topics()::delete);
+            // The deployment record goes last: it keeps the application from starting after an interrupted reset.
+            plan.deletedTopics().stream()
+                    .sorted(Comparator.comparing(deploymentTopic()::equals))
+                    .forEach(log.topics()::delete);
             Map<TopicPartition, Long> emptied =
                     log.topics().stableOffsets(partitions(log.topics(), plan.emptiedTopics()));
             log.topics().deleteRecordsBefore(emptied);
             Map<TopicPartition, Long> offsets = new HashMap<>(plan.offsets());
             emptied.forEach((partition, end) -> {
-                if (!partition.topic().endsWith("-changelog")) {
+                if (!partition.topic().endsWith(CHANGELOG_SUFFIX)) {
                     offsets.put(partition, end);
                 }
             });
-            // Last: where they count from what is committed, they would be others when all this is done again.
+            // Last, so that repeating a failed reset shifts offsets only once.
             commit(log, place, offsets);
             return plan;
         }
+    }
+
+    /** A crashed instance leaves open transactions, and a topic can be emptied only up to the first of them. */
+    private void awaitTransactions(LogTopics topics, ResetPlan plan) {
+        Set<TopicPartition> partitions = partitions(topics, plan.emptiedTopics());
+        for (long waitedMs = 0;
+                !partitions.isEmpty() && !topics.stableOffsets(partitions).equals(topics.endOffsets(partitions));
+                waitedMs += POLL_MS) {
+            if (waitedMs >= LIMIT.toMillis()) {
+                throw new TimeoutException("an internal topic of application " + applicationId()
+                        + " still has an open transaction, so nothing was reset; try again when it has timed out");
+            }
+            Pause.forMs(POLL_MS);
+        }
+    }
+
+    private String deploymentTopic() {
+        return DeploymentTopic.nameFor(applicationId());
     }
 
     /** While this is a member, no instance can start. */
@@ -148,8 +220,22 @@ public final class ApplicationReset {
     }
 
     private ResetPlan plan(LogClient log) {
-        Set<TopicPartition> input = partitions(log.topics(), inputTopics);
-        SortedSet<String> internal = internal(log.topics());
+        Map<TopicPartition, Long> committed = new HashMap<>();
+        log.topics()
+                .lastCommittedOffsets(applicationId())
+                .forEach((partition, offset) -> committed.put(partition, offset.offset()));
+        Set<String> consumed =
+                committed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        // No offsets are committed for a real changelog, so such a topic is an input.
+        OwnTopics own = OwnTopics.find(
+                log,
+                applicationId(),
+                Sets.union(
+                        inputTopics.orElse(Set.of()),
+                        Sets.filter(consumed, topic -> topic.endsWith(CHANGELOG_SUFFIX))));
+        SortedSet<String> internal = selected(own.names());
+        Set<TopicPartition> input =
+                partitions(log.topics(), inputTopics.orElse(Sets.difference(consumed, own.names())));
         Path state = settings.stateDirectory().resolve(applicationId());
         boolean canDelete = log.topics().canDelete();
         return new ResetPlan(
@@ -157,21 +243,37 @@ public final class ApplicationReset {
                 input.isEmpty() ? Map.of() : new Offsets(log, applicationId()).of(from, input),
                 canDelete ? internal : new TreeSet<>(),
                 canDelete ? new TreeSet<>() : internal,
-                Files.isDirectory(state) ? Optional.of(state) : Optional.empty());
+                Files.isDirectory(state) ? Optional.of(state) : Optional.empty(),
+                Maps.filterKeys(
+                        committed,
+                        partition -> !input.contains(partition) && !own.names().contains(partition.topic())),
+                notes(own, internal, state));
     }
 
-    private SortedSet<String> internal(LogTopics topics) {
-        SortedSet<String> own = new TreeSet<>(new OwnTopics(topics, applicationId()).names());
-        if (internalTopics.isPresent()) {
-            Set<String> strangers = new TreeSet<>(internalTopics.get());
-            strangers.removeAll(own);
-            if (!strangers.isEmpty()) {
-                throw new IllegalArgumentException("topics " + strangers + " are no internal topics of application "
-                        + applicationId() + ", which are " + own);
-            }
-            own.retainAll(internalTopics.get());
+    private SortedSet<String> selected(SortedSet<String> own) {
+        Set<String> named = internalTopics.orElse(own);
+        Set<String> strangers = new TreeSet<>(Sets.difference(named, own));
+        if (!strangers.isEmpty()) {
+            throw new IllegalArgumentException("topics " + strangers + " are no internal topics of application "
+                    + applicationId() + ", which are " + own);
         }
-        return own;
+        return Sets.filter(own, topic -> named.contains(topic) || topic.equals(deploymentTopic()));
+    }
+
+    private static List<String> notes(OwnTopics own, Set<String> selected, Path state) {
+        List<String> notes = new ArrayList<>();
+        Sets.difference(own.names(), selected)
+                .forEach(topic -> notes.add("internal topic " + topic + " stays: it was not selected"));
+        own.ofOthers()
+                .forEach((topic, owner) ->
+                        notes.add("topic " + topic + " stays: it is attributed to application " + owner));
+        new StateDirectory(state)
+                .foreignEntries()
+                .forEach(entry -> notes.add(entry + " stays: the application did not create it"));
+        if (!Files.isDirectory(state)) {
+            notes.add("no local state was found in " + state + ": state in another state.dir stays");
+        }
+        return notes;
     }
 
     private static Set<TopicPartition> partitions(LogTopics topics, Set<String> names) {

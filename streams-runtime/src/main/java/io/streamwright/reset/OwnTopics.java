@@ -1,58 +1,93 @@
 package io.streamwright.reset;
 
-import io.streamwright.log.LogTopics;
-import java.util.HashSet;
+import com.google.common.collect.Sets;
+import io.streamwright.log.LogClient;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the topics that an application has made for itself, by their names, as Kafka Streams gives them.
+ * The internal topics of an application.
  *
- * <p>Thread-safe: holds nothing that changes.
+ * <p>Names alone are ambiguous: {@code shop-archive-orders-changelog} may belong to {@code shop} or to {@code shop-archive}.
+ * A deployment record that lists the topic decides. Otherwise it belongs to the longest id that is known to have run.
+ *
+ * @param names the application's topics
+ * @param ofOthers topics that are named like them, with the application that each belongs to
  */
-final class OwnTopics {
+record OwnTopics(SortedSet<String> names, SortedMap<String, String> ofOthers) {
     private static final Pattern INTERNAL = Pattern.compile(
             ".+(-changelog|-repartition|-subscription-(registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\\d+-topic)");
 
-    private final LogTopics topics;
-    private final String applicationId;
-
-    OwnTopics(LogTopics topics, String applicationId) {
-        this.topics = topics;
-        this.applicationId = applicationId;
-    }
-
     /**
-     * Returns the names. Topics of another application whose id begins with this one's ({@code shop} and {@code shop-archive}) look
-     * alike: what begins with the id of a group that has read something is that group's.
+     * Finds them on the log.
+     *
+     * @param inputs topics that are not internal, whatever their names
      */
-    Set<String> names() {
-        Set<String> all = topics.names();
-        Set<String> alike = new TreeSet<>();
-        all.stream()
-                .filter(name -> name.startsWith(applicationId + "-")
-                        && INTERNAL.matcher(name.substring(applicationId.length()))
-                                .matches())
-                .forEach(alike::add);
-        Set<String> others = otherApplications(all, alike);
-        alike.removeIf(name -> others.stream().anyMatch(other -> name.startsWith(other + "-")));
-        return alike;
-    }
-
-    private Set<String> otherApplications(Set<String> all, Set<String> alike) {
-        Set<String> longerIds = new HashSet<>();
-        for (String name : alike) {
-            int end = name.indexOf('-', applicationId.length() + 1);
-            while (end > 0) {
-                longerIds.add(name.substring(0, end));
-                end = name.indexOf('-', end + 1);
+    static OwnTopics find(LogClient log, String applicationId, Set<String> inputs) {
+        Owners owners = new Owners(log, applicationId);
+        OwnTopics found = new OwnTopics(new TreeSet<>(), new TreeMap<>());
+        for (String topic : Sets.difference(owners.topics, inputs)) {
+            if (topic.startsWith(applicationId + "-")
+                    && INTERNAL.matcher(topic.substring(applicationId.length())).matches()) {
+                String owner = owners.of(topic);
+                if (owner.equals(applicationId)) {
+                    found.names.add(topic);
+                } else {
+                    found.ofOthers.put(topic, owner);
+                }
             }
         }
-        Set<TopicPartition> firsts = new HashSet<>();
-        all.forEach(name -> firsts.add(new TopicPartition(name, 0)));
-        longerIds.removeIf(id -> topics.committedOffsets(id, firsts).isEmpty());
-        return longerIds;
+        return found;
+    }
+
+    /** Looks up each candidate id once. */
+    private static final class Owners {
+        private final LogClient log;
+        private final String applicationId;
+        private final Set<String> topics;
+        private final Set<String> visibleGroups;
+        private final Map<String, Boolean> hasRun = new HashMap<>();
+        private final Map<String, Set<String>> recorded = new HashMap<>();
+
+        Owners(LogClient log, String applicationId) {
+            this.log = log;
+            this.applicationId = applicationId;
+            this.topics = log.topics().names();
+            this.visibleGroups = log.topics().groupIds();
+        }
+
+        String of(String topic) {
+            List<String> longestFirst = new ArrayList<>();
+            for (int end = topic.lastIndexOf('-'); end > 0; end = topic.lastIndexOf('-', end - 1)) {
+                String id = topic.substring(0, end);
+                if (hasRun.computeIfAbsent(id, this::lookUp)) {
+                    longestFirst.add(id);
+                }
+            }
+            if (longestFirst.size() <= 1) {
+                return longestFirst.isEmpty() ? applicationId : longestFirst.get(0);
+            }
+            return longestFirst.stream()
+                    .filter(id -> recorded.computeIfAbsent(id, any -> DeploymentTopic.recordedChangelogs(log, id))
+                            .contains(topic))
+                    .findFirst()
+                    .orElse(longestFirst.get(0));
+        }
+
+        /** The ACLs of a reset cover longer ids. A shorter one is looked up only if its group is visible. */
+        private boolean lookUp(String id) {
+            boolean mayDescribe = id.startsWith(applicationId) || visibleGroups.contains(id);
+            return topics.contains(DeploymentTopic.nameFor(id))
+                    || (mayDescribe && !log.topics().lastCommittedOffsets(id).isEmpty());
+        }
     }
 }

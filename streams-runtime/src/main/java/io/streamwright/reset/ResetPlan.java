@@ -9,39 +9,67 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * What a reset changes, or has changed. Immutable.
  *
  * @param applicationId the application
- * @param offsets where it reads on, by partition of its input
+ * @param offsets the new committed offsets of its input
  * @param deletedTopics internal topics that are deleted
  * @param emptiedTopics internal topics whose records are deleted, on a log that cannot delete topics
  * @param state directory of local state that is deleted; empty if there is none on this machine
+ * @param keptOffsets committed input offsets that stay, so that the records before them are not processed again
+ * @param notes what else stays, one sentence each
  */
 public record ResetPlan(
         String applicationId,
         Map<TopicPartition, Long> offsets,
         SortedSet<String> deletedTopics,
         SortedSet<String> emptiedTopics,
-        Optional<Path> state) {
+        Optional<Path> state,
+        Map<TopicPartition, Long> keptOffsets,
+        List<String> notes) {
+    /** Creates a plan that keeps nothing. */
+    public ResetPlan(
+            String applicationId,
+            Map<TopicPartition, Long> offsets,
+            SortedSet<String> deletedTopics,
+            SortedSet<String> emptiedTopics,
+            Optional<Path> state) {
+        this(applicationId, offsets, deletedTopics, emptiedTopics, state, Map.of(), List.of());
+    }
+
     public ResetPlan {
         offsets = Map.copyOf(offsets);
+        keptOffsets = Map.copyOf(keptOffsets);
+        notes = List.copyOf(notes);
         deletedTopics = Collections.unmodifiableSortedSet(new TreeSet<>(deletedTopics));
         emptiedTopics = Collections.unmodifiableSortedSet(new TreeSet<>(emptiedTopics));
     }
 
-    /** Returns it in words, a line for each thing. */
+    /** Returns one line for each change. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        offsets.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey(
-                        Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition)))
-                .forEach(entry -> lines.add("read " + entry.getKey() + " from offset " + entry.getValue()));
+        sorted(offsets).forEach(entry -> lines.add("read " + entry.getKey() + " from offset " + entry.getValue()));
         deletedTopics.forEach(topic -> lines.add("delete topic " + topic));
         emptiedTopics.forEach(topic -> lines.add("delete the records of topic " + topic));
         state.ifPresent(directory -> lines.add("delete local state in " + directory));
         return lines;
+    }
+
+    /** Returns one line for each thing that the reset leaves as it is. */
+    public List<String> keptLines() {
+        Stream<String> inputs = sorted(keptOffsets)
+                .map(entry -> "input " + entry.getKey() + " stays at offset " + entry.getValue()
+                        + ": earlier records are not processed again");
+        return Stream.concat(inputs, notes.stream()).toList();
+    }
+
+    private static Stream<Map.Entry<TopicPartition, Long>> sorted(Map<TopicPartition, Long> offsets) {
+        return offsets.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey(
+                        Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition)));
     }
 }

@@ -7,13 +7,16 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.lock.ProcessLock;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.WriterOptions;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.runtime.StreamsApp;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.store.TaskStores;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +64,59 @@ final class ApplicationResetTest {
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContainingAll("there is no log at", mistyped.toString());
         assertThat(mistyped).doesNotExist();
+    }
+
+    @Test
+    void topicsWithMisleadingNames_areAttributedToTheirApplications() throws InterruptedException {
+        String address = "memory:misleading-names";
+        String input = "shop-orders-changelog";
+        try (LogClient log = Logs.open(address, Map.of())) {
+            log.topics().create(new TopicSpec(input, 1, Map.of()));
+            try (var writer = TopicWriter.open(log, input, new StringSerializer(), new StringSerializer(), "writer")) {
+                writer.write("key", "value");
+            }
+            for (var storeById :
+                    Map.of("shop", "archive-index", "shop-archive", "rows").entrySet()) {
+                StreamsBuilder builder = new StreamsBuilder();
+                builder.table(input, Materialized.as(storeById.getValue()));
+                try (StreamsApp app = new StreamsApp(builder.build(), settings(address, storeById.getKey()))) {
+                    app.start();
+                    assertThat(app.awaitCaughtUp(Duration.ofSeconds(60))).isTrue();
+                }
+            }
+
+            assertThat(ApplicationReset.of(settings(address, "shop")).plan().emptiedTopics())
+                    .containsExactly("shop-archive-index-changelog", DeploymentTopic.nameFor("shop"));
+            assertThat(ApplicationReset.of(settings(address, "shop-archive"))
+                            .plan()
+                            .emptiedTopics())
+                    .containsExactly("shop-archive-rows-changelog", DeploymentTopic.nameFor("shop-archive"));
+        }
+    }
+
+    @Test
+    void recordsBehindATransactionOfACrashedInstance_areDeletedToo() {
+        String address = "memory:reset-after-crash";
+        TopicPartition internal = new TopicPartition("crashed-words-repartition", 0);
+        try (LogClient log = Logs.open(address, Map.of())) {
+            log.topics().create(new TopicSpec(internal.topic(), 1, Map.of()));
+            try (var crashed =
+                    log.openWriter(new WriterOptions("crashed-0_0", Duration.ofSeconds(1), Duration.ofSeconds(60)))) {
+                crashed.begin();
+                for (int batch = 0; batch < 3; batch++) {
+                    crashed.append(internal, 0, null, new byte[70_000], LogRecord.NO_HEADERS);
+                }
+            }
+            try (var writer = TopicWriter.open(
+                    log, internal.topic(), new StringSerializer(), new StringSerializer(), "crashed-0_1")) {
+                writer.write("key", "committed");
+            }
+
+            ApplicationReset.of(settings(address, "crashed")).run();
+
+            assertThat(log.topics().startOffsets(Set.of(internal)))
+                    .isEqualTo(log.topics().endOffsets(Set.of(internal)));
+        }
     }
 
     private Properties settings(String address, String id) {
@@ -124,6 +180,12 @@ final class ApplicationResetTest {
                         .hasMessageContaining("application resets cannot be reset while it runs");
             }
             assertThat(output(client)).containsExactly("b=1", "a=2", "b=1", "a=2");
+            ApplicationReset withoutInputs = ApplicationReset.of(settings);
+            assertThat(withoutInputs.plan().keptOffsets()).containsOnlyKeys(PARTITION);
+            assertThat(withoutInputs.readingAllInputs(StartingPoint.earliest()).plan())
+                    .isEqualTo(reset.plan());
+            assertThatThrownBy(ApplicationReset.of(settings(address, "resetz"))::requireKnownApplication)
+                    .hasMessageContainingAll("ids: [", "resets,", "resets-too");
             // when
             ResetPlan plan = reset.plan();
             assertThat(reset.run()).isEqualTo(plan);

@@ -3,6 +3,7 @@ package io.streamwright.examples.reset;
 import io.streamwright.StreamsConfig;
 import io.streamwright.examples.Arguments;
 import io.streamwright.examples.Console;
+import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.Option;
 import io.streamwright.examples.UsageException;
@@ -21,6 +22,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Function;
@@ -31,7 +33,7 @@ import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Lets an application begin anew: the command line of {@link ApplicationReset}. Thread-safe: holds nothing. */
+/** The command line of {@link ApplicationReset}. Thread-safe: holds nothing. */
 public final class ResetJob implements Job {
     static final Option CONFIG =
             Option.value("--config-file", "FILE", "properties that the application runs with; options go before them");
@@ -39,10 +41,15 @@ public final class ResetJob implements Job {
     static final Option LOG = Option.value(
             "--bootstrap-server", "ADDRESS", "host:port of a broker, or embedded:DIR for a log in a directory");
     static final Option STATE = Option.value("--state-dir", "DIR", "where it keeps its state on this machine");
+    static final Option DATA =
+            Option.value("--data", "DIR", "the data directory of an example job (default: data/ID in the project)");
+    static final Option NEW =
+            Option.flag("--new-application", "accept an id that the log does not know, to set its start offsets");
     static final Option INPUT = Option.values("--input-topics", "TOPIC", "topics that are to be read again");
     static final Option INTERNAL =
             Option.values("--internal-topics", "TOPIC", "internal topics to be deleted (default: all of them)");
-    static final Option TO_EARLIEST = Option.flag("--to-earliest", "read input from its begin (default)");
+    static final Option TO_EARLIEST =
+            Option.flag("--to-earliest", "read input from its start (default with --input-topics)");
     static final Option TO_LATEST = Option.flag("--to-latest", "read input from its end");
     static final Option TO_OFFSET = Option.value("--to-offset", "N", "read input from this offset");
     static final Option TO_DATETIME =
@@ -53,6 +60,7 @@ public final class ResetJob implements Job {
             Option.value("--shift-by", "N", "read input from so many offsets later; earlier, if N is negative");
     static final Option DRY_RUN = Option.flag("--dry-run", "say what would be done, and do nothing");
 
+    private static final String EMBEDDED = "embedded:";
     private static final List<Option> POINTS =
             List.of(TO_EARLIEST, TO_LATEST, TO_OFFSET, TO_DATETIME, BY_DURATION, SHIFT_BY);
 
@@ -69,29 +77,31 @@ public final class ResetJob implements Job {
     @Override
     public String description() {
         return """
-                Sets the committed offsets of the input topics that are named, deletes the application's internal topics and its
-                state on this machine. Its options are those of kafka-streams-application-reset.sh. It refuses while the
-                application runs. What the application has written to other topics stays, and so does its state on other
-                machines: delete that before the next start. Try --dry-run first; docs/kafka.md has more.""";
+                Deletes the application's internal topics and its state on this machine, and moves the offsets of the
+                --input-topics. A position such as --to-earliest without --input-topics moves those of all inputs; with
+                neither, offsets stay. It refuses while the application runs.
+                Output topics stay, and so does state on other machines: delete that before the next start.
+                Try --dry-run first; docs/kafka.md has more.""";
     }
 
     @Override
     public List<Option> options() {
-        return Stream.concat(Stream.of(CONFIG, APPLICATION, LOG, STATE, INPUT, INTERNAL, DRY_RUN), POINTS.stream())
+        return Stream.concat(
+                        Stream.of(CONFIG, APPLICATION, LOG, STATE, DATA, NEW, INPUT, INTERNAL, DRY_RUN),
+                        POINTS.stream())
                 .toList();
     }
 
     @Override
     public boolean run(Arguments arguments, Console console) throws IOException {
         try {
-            ApplicationReset reset = reset(arguments);
-            boolean isDry = arguments.has(DRY_RUN);
-            ResetPlan plan = isDry ? reset.plan() : reset.run();
-            console.say("application %s %s:", plan.applicationId(), isDry ? "would be reset (dry run)" : "was reset");
-            plan.lines().forEach(line -> console.say("  %s", line));
-            if (plan.lines().isEmpty()) {
-                console.say("  there is nothing of it here");
+            ApplicationReset reset = reset(arguments, console);
+            ResetPlan plan = reset.plan();
+            if (!arguments.has(NEW)) {
+                reset.requireKnownApplication();
             }
+            boolean isDry = arguments.has(DRY_RUN);
+            report(isDry ? plan : reset.run(), isDry, arguments.has(INTERNAL), console);
             return true;
         } catch (ConfigException
                 | GroupMaxSizeReachedException
@@ -102,7 +112,19 @@ public final class ResetJob implements Job {
         }
     }
 
-    private static ApplicationReset reset(Arguments arguments) throws IOException {
+    private static void report(ResetPlan plan, boolean isDry, boolean selectsTopics, Console console) {
+        String outcome = selectsTopics || !plan.keptOffsets().isEmpty() ? "only partly reset" : "reset";
+        console.say(
+                "application %s %s:",
+                plan.applicationId(), isDry ? "would be " + outcome + " (dry run)" : "was " + outcome);
+        Stream.concat(plan.lines().stream(), plan.keptLines().stream()).forEach(line -> console.say("  %s", line));
+        if (!plan.keptOffsets().isEmpty()) {
+            console.say(
+                    "to process all input again, run this with %s and without %s", TO_EARLIEST.name(), INPUT.name());
+        }
+    }
+
+    private static ApplicationReset reset(Arguments arguments, Console console) throws IOException {
         Properties settings = new Properties();
         if (arguments.has(CONFIG)) {
             Path file = Path.of(arguments.text(CONFIG).orElseThrow());
@@ -117,13 +139,44 @@ public final class ResetJob implements Job {
         arguments.text(LOG).ifPresent(address -> settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, address));
         arguments.text(STATE).ifPresent(directory -> settings.put(StreamsConfig.STATE_DIR_CONFIG, directory));
         require(settings, StreamsConfig.APPLICATION_ID_CONFIG, APPLICATION);
-        require(settings, StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, LOG);
+        findExampleJob(settings, arguments, console);
         Set<String> input = topics(arguments, INPUT);
-        if (input.isEmpty() && POINTS.stream().anyMatch(arguments::has)) {
-            throw new UsageException("say which topics are to be read again: " + INPUT.name() + " TOPIC...");
-        }
-        ApplicationReset reset = ApplicationReset.of(settings).reading(input, point(arguments));
+        ApplicationReset reset = !arguments.has(INPUT) && POINTS.stream().anyMatch(arguments::has)
+                ? ApplicationReset.of(settings).readingAllInputs(point(arguments))
+                : ApplicationReset.of(settings).reading(input, point(arguments));
         return arguments.has(INTERNAL) ? reset.deletingOnly(topics(arguments, INTERNAL)) : reset;
+    }
+
+    /** The example jobs keep their state in their data directory, not in the default {@code state.dir}. */
+    private static void findExampleJob(Properties settings, Arguments arguments, Console console) {
+        String id = settings.getProperty(StreamsConfig.APPLICATION_ID_CONFIG);
+        Path data = arguments
+                .text(DATA)
+                .map(Path::of)
+                .orElse(console.home().resolve("data").resolve(id));
+        if (arguments.has(DATA)) {
+            settings.putIfAbsent(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, new DataDirectory(data).logAddress());
+        }
+        require(settings, StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, LOG);
+        StreamsConfig config = new StreamsConfig(settings);
+        if (arguments.has(DATA) || !Files.isDirectory(config.stateDirectory().resolve(id))) {
+            layout(config.bootstrapServers(), data)
+                    .map(DataDirectory::state)
+                    .filter(state -> Files.isDirectory(state.resolve(id)))
+                    .ifPresent(state -> settings.putIfAbsent(StreamsConfig.STATE_DIR_CONFIG, state.toString()));
+        }
+    }
+
+    /** Returns the data directory of a job that uses this log; empty if no job would. */
+    private static Optional<DataDirectory> layout(String address, Path data) {
+        if (!address.startsWith(EMBEDDED)) {
+            return Optional.of(DataDirectory.onKafka(data, address));
+        }
+        Path log =
+                Path.of(address.substring(EMBEDDED.length())).toAbsolutePath().normalize();
+        return Optional.ofNullable(log.getParent())
+                .map(DataDirectory::new)
+                .filter(job -> job.logAddress().equals(EMBEDDED + log));
     }
 
     private static void require(Properties settings, String setting, Option option) {

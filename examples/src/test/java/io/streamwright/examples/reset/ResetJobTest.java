@@ -8,6 +8,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command line of a reset says what it does, and what is wrong with it. */
 final class ResetJobTest {
@@ -72,6 +74,56 @@ final class ResetJobTest {
         }
     }
 
+    @Test
+    void resetWithoutInputTopics_saysThatOffsetsStay_andItsAdviceResetsThem() throws IOException {
+        String log = runWordCount();
+
+        Outcome partial = reset("--application-id", "word-count", "--bootstrap-server", log);
+        Outcome whole = reset("--application-id", "word-count", "--bootstrap-server", log, "--to-earliest");
+
+        assertThat(partial.out()).contains("was only partly reset", "stays at offset", "--to-earliest");
+        assertThat(whole.out()).contains("was reset", "from offset 0").doesNotContain("stays at offset");
+    }
+
+    @Test
+    void mistypedId_isRefusedWithTheKnownIds() throws IOException {
+        String log = runWordCount();
+
+        for (String id : List.of("wordcount", "word", "word-count-streamwright")) {
+            Outcome outcome = reset("--application-id", id, "--bootstrap-server", log, "--input-topics", "lines");
+
+            assertThat(outcome.exitCode()).isEqualTo(2);
+            assertThat(outcome.err()).contains("nothing was reset", "ids: [word-count");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--bootstrap-server", "--data"})
+    void exampleJob_losesItsLocalStateToo(String option) throws IOException {
+        String log = runWordCount();
+        Path data = home.resolve("data/word-count");
+        assertThat(data.resolve("state/word-count")).isDirectory();
+
+        Outcome outcome = reset(
+                "--application-id",
+                "word-count",
+                option,
+                option.equals("--data") ? data.toString() : log,
+                "--to-earliest");
+
+        assertThat(outcome.exitCode()).isZero();
+        assertThat(data.resolve("state/word-count")).doesNotExist();
+    }
+
+    /** Returns the address of the job's log. */
+    private String runWordCount() throws IOException {
+        Path text = Files.writeString(home.resolve("text.txt"), "to be or not to be\n");
+        assertThat(CommandLine.run(home, "word-count", "--input", text.toString())
+                        .exitCode())
+                .isZero();
+        return "embedded:" + home.resolve("data/word-count/log");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -80,7 +132,7 @@ final class ResetJobTest {
                 "--bootstrap-server memory:x | say --application-id",
                 "--config-file nowhere.properties | there is no file nowhere.properties",
                 "--application-id a --bootstrap-server nonsense | bootstrap.servers",
-                "--application-id a --bootstrap-server memory:x --to-latest | --input-topics",
+                "--application-id a --bootstrap-server memory:x --to-latest | nothing was reset",
                 "--application-id a --bootstrap-server memory:x --input-topics t --to-latest --to-offset 3 | --to-latest and --to-offset",
                 "--application-id a --bootstrap-server memory:x --input-topics t --to-datetime yesterday | 'yesterday' cannot be read",
                 "--application-id a --bootstrap-server memory:x --input-topics t --by-duration 7d | such as P7D",

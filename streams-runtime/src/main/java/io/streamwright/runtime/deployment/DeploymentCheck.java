@@ -44,6 +44,7 @@ public final class DeploymentCheck {
             Pattern.compile(".+-(changelog|repartition|(?i:subscription-(registration|response))(-\\d+)?-topic)");
 
     private final String applicationId;
+    private final StreamsConfig config;
     private final AppPlan plan;
     private final SortedMap<String, PlannedStore> stores;
     private final Set<String> acceptedChanges;
@@ -57,7 +58,8 @@ public final class DeploymentCheck {
         this.stores = PlannedStore.allOf(topology, plan, applicationId);
         this.acceptedChanges = Set.copyOf(config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG));
         this.topics = log.topics();
-        this.deploymentTopic = new DeploymentTopic(log, config, clock);
+        this.deploymentTopic = new DeploymentTopic(log, applicationId, clock);
+        this.config = config;
     }
 
     /**
@@ -84,7 +86,7 @@ public final class DeploymentCheck {
             return;
         }
         try {
-            deploymentTopic.createIfMissing();
+            deploymentTopic.createIfMissing(config);
             Comparison comparison = compatibleComparison();
             if (comparison.hasChanges()) {
                 deploymentTopic.write(comparison.before(), comparison.after());

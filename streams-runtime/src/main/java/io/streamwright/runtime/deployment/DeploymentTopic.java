@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -40,19 +41,27 @@ public final class DeploymentTopic {
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final LogClient log;
-    private final StreamsConfig config;
+
     private final Clock clock;
     private final TopicPartition partition;
 
-    DeploymentTopic(LogClient log, StreamsConfig config, Clock clock) {
+    DeploymentTopic(LogClient log, String applicationId, Clock clock) {
         this.log = log;
-        this.config = config;
         this.clock = clock;
-        this.partition = new TopicPartition(nameFor(config.getString(StreamsConfig.APPLICATION_ID_CONFIG)), 0);
+        this.partition = new TopicPartition(nameFor(applicationId), 0);
     }
 
     public static String nameFor(String applicationId) {
         return applicationId + Subscription.DEPLOYMENT_TOPIC_SUFFIX;
+    }
+
+    /** Returns the changelogs that an application has recorded as its own; none if it has no record. */
+    public static Set<String> recordedChangelogs(LogClient log, String applicationId) {
+        return new DeploymentTopic(log, applicationId, Clock.system())
+                .read().values().stream()
+                        .filter(StoreRecord::hasOwnChangelog)
+                        .map(StoreRecord::topic)
+                        .collect(Collectors.toSet());
     }
 
     String name() {
@@ -114,7 +123,7 @@ public final class DeploymentTopic {
         }
     }
 
-    void createIfMissing() {
+    void createIfMissing(StreamsConfig config) {
         if (!exists()) {
             Map<String, String> settings =
                     new HashMap<>(InternalTopicSettings.of(config).compacted());
