@@ -137,7 +137,7 @@ public final class SteppedApp {
             Worker worker = new Worker(settings.applicationId(), plan.tasks(), factory, reader, support);
             running = new Running(worker, membership, globals.orElse(null));
             worker.start();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             stopAfter(e, membership);
             throw e;
         }

@@ -189,7 +189,7 @@ public final class StoreSerdes<K, V> {
                 return headers == null
                         ? serde.serializer().serialize(topic, data)
                         : serde.serializer().serialize(topic, headers, data);
-            } catch (RuntimeException e) {
+            } catch (Exception e) { // includes undeclared checked exceptions
                 throw new StreamsException(
                         "store " + store + " cannot serialize a " + what + " of type "
                                 + data.getClass().getName() + " with "
@@ -204,7 +204,7 @@ public final class StoreSerdes<K, V> {
                 return headers == null
                         ? serde.deserializer().deserialize(topic, bytes)
                         : serde.deserializer().deserialize(topic, headers, bytes);
-            } catch (RuntimeException e) {
+            } catch (Exception e) { // includes undeclared checked exceptions
                 throw new StreamsException(
                         "store " + store + " cannot read a " + what + " of " + bytes.length + " bytes with "
                                 + serde.deserializer().getClass().getName() + ", " + origin() + ": " + e.getMessage(),

@@ -60,7 +60,7 @@ final class ColumnFamilies implements AutoCloseable {
                 handles.put(name, opened.get(next++));
             }
             return new ColumnFamilies(options, database, handles);
-        } catch (RocksDBException | RuntimeException e) {
+        } catch (Throwable e) {
             options.closeAfter(e);
             throw e;
         }

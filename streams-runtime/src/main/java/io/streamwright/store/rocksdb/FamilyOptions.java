@@ -42,7 +42,7 @@ final class FamilyOptions implements AutoCloseable {
         return database;
     }
 
-    void closeAfter(Exception failure) {
+    void closeAfter(Throwable failure) {
         try {
             close();
         } catch (RuntimeException e) {

@@ -2,6 +2,7 @@ package io.streamwright.store.rocksdb;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.loop.LastSteps;
 import io.streamwright.state.RocksDBConfigSetter;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
@@ -118,23 +119,12 @@ final class ProgramSettings implements AutoCloseable {
     /** Lets the setters close what they have made; called once, when the database is closed. */
     @Override
     public void close() {
-        RuntimeException failure = null;
+        List<Runnable> steps = new ArrayList<>();
         for (Changed one : changed) {
-            try {
-                one.setter().close(one.store(), one.options());
-            } catch (RuntimeException e) {
-                if (failure == null) {
-                    failure = e;
-                } else {
-                    failure.addSuppressed(e);
-                }
-            } finally {
-                one.options().close();
-            }
+            steps.add(() -> one.setter().close(one.store(), one.options()));
+            steps.add(one.options()::close);
         }
         changed.clear();
-        if (failure != null) {
-            throw failure;
-        }
+        LastSteps.take(steps);
     }
 }

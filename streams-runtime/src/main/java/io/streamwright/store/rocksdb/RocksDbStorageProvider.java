@@ -21,7 +21,7 @@ public final class RocksDbStorageProvider implements PersistentStorageProvider {
         DirectoryLock lock = DirectoryLock.take(taskId, directory);
         try {
             return RocksDbStorage.open(taskId, lock, stores, limits, configs);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             lock.close();
             throw e;
         }
