@@ -141,6 +141,11 @@ public class TransactionalStore implements StoreBytes {
     }
 
     @Override
+    public long currentLeadMs() {
+        return current.leadMs();
+    }
+
+    @Override
     public Headers currentHeaders() {
         return new RecordHeaders(current.headers());
     }

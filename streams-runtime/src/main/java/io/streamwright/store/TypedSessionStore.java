@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import com.google.common.math.LongMath;
 import io.streamwright.DslStoreFormat;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.Window;
@@ -15,6 +16,7 @@ import io.streamwright.state.StoreLocation;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.window.SessionKey;
+import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowsSpec;
 import java.util.List;
 import java.util.Objects;
@@ -120,11 +122,11 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     private KeyValueIterator<Windowed<K>, S> ofKey(K key, long earliestEndMs, long latestStartMs, boolean forward) {
         Ground<K, V> ground = ground();
         byte[] keyBytes = keyBytes(ground, key);
-        Times ends = times(ground, earliestEndMs, Long.MAX_VALUE);
+        Times ends = times(ground, earliestEndMs, latestEndMs(ground, latestStartMs));
         return entries(
                 ground,
                 ends,
-                layout().rangesOf(keyBytes, ends.fromMs(), ends.toMs()),
+                ranges(ground, ends, part -> layout().rangesOf(keyBytes, part.fromMs(), part.toMs())),
                 stored -> ends.contain(layout().timeOf(stored))
                         && SessionKey.startOf(stored.get()) <= latestStartMs
                         && layout().hasKey(stored, keyBytes),
@@ -157,11 +159,11 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
             @Nullable K keyFrom, @Nullable K keyTo, long earliestEndMs, long latestStartMs, boolean forward) {
         Ground<K, V> ground = ground();
         Keys keys = new Keys(optionalKeyBytes(ground, keyFrom), optionalKeyBytes(ground, keyTo));
-        Times ends = times(ground, earliestEndMs, Long.MAX_VALUE);
+        Times ends = times(ground, earliestEndMs, latestEndMs(ground, latestStartMs));
         return entries(
                 ground,
                 ends,
-                layout().ranges(keys.first(), keys.last(), ends.fromMs(), ends.toMs()),
+                ranges(ground, ends, part -> layout().ranges(keys.first(), keys.last(), part.fromMs(), part.toMs())),
                 stored -> ends.contain(layout().timeOf(stored))
                         && SessionKey.startOf(stored.get()) <= latestStartMs
                         && keys.contain(layout().keyOf(stored)),
@@ -175,9 +177,20 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         return entries(
                 ground,
                 ends,
-                layout().ranges(null, null, ends.fromMs(), ends.toMs()),
+                ranges(ground, ends, part -> layout().ranges(null, null, part.fromMs(), part.toMs())),
                 stored -> ends.contain(layout().timeOf(stored)),
                 true);
+    }
+
+    /**
+     * Bounds the ends of the sessions that start up to a time, so that a search does not read a whole retained backlog.
+     * Sessions from before the store began to retain end within one retention of its oldest time.
+     */
+    private long latestEndMs(Ground<K, V> ground, long latestStartMs) {
+        WindowHeader header = header(ground);
+        return Math.max(
+                LongMath.saturatedAdd(latestStartMs, header.longestMs()),
+                LongMath.saturatedAdd(header.retainedFromMs(), supplier.retentionPeriod()));
     }
 
     private KeyValueIterator<Windowed<K>, S> entries(

@@ -140,7 +140,11 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         Times times = times(ground, timeFrom, timeTo);
         return new WindowEntries.OfKey<>(
                 name(),
-                open(ground, times, layout().rangesOf(keyBytes, times.fromMs(), times.toMs()), forward),
+                open(
+                        ground,
+                        times,
+                        ranges(ground, times, part -> layout().rangesOf(keyBytes, part.fromMs(), part.toMs())),
+                        forward),
                 stored -> times.contain(layout().timeOf(stored)) && layout().hasKey(stored, keyBytes),
                 (stored, value) -> layout().timeOf(stored),
                 stored -> ground.serdes().read(stored, shape));
@@ -184,7 +188,14 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         Times times = times(ground, timeFrom, timeTo);
         return new WindowEntries<>(
                 name(),
-                open(ground, times, layout().ranges(keys.first(), keys.last(), times.fromMs(), times.toMs()), forward),
+                open(
+                        ground,
+                        times,
+                        ranges(
+                                ground,
+                                times,
+                                part -> layout().ranges(keys.first(), keys.last(), part.fromMs(), part.toMs())),
+                        forward),
                 stored -> times.contain(layout().timeOf(stored)) && keys.contain(layout().keyOf(stored)),
                 (stored, value) -> windowed(ground, stored, value),
                 stored -> ground.serdes().read(stored, shape));

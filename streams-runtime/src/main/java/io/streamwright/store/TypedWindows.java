@@ -1,5 +1,7 @@
 package io.streamwright.store;
 
+import com.google.common.math.LongMath;
+import io.streamwright.KeyValue;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.LogRecord;
@@ -22,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -137,9 +140,11 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         layout().forEachPlace(windowKey, place -> bytes.put(place, row.stored(), row.headersOfDeletion()));
         long changedMs = ground.serdes().layout().timestamp(row.stored(), bytes.currentTimestamp());
         WindowHeader after = header.after(timeMs, changedMs, spec.form().sequenceOf(windowKey));
-        if (timeMs > header.observedMs()) {
-            long fromMs = Math.max(retainedFromMs, layout().firstLiveMs(header));
-            after = after.retainingFrom(fromMs < layout().retentionStartMs(after) ? fromMs : WindowHeader.NOT_RETAINED);
+        if (timeMs > header.observedMs() || header.retainedFromMs() != WindowHeader.NOT_RETAINED) {
+            long neededMs = Math.min(retainedFromMs, layout().retentionStartMs(after) - bytes.currentLeadMs());
+            long fromMs = Math.max(neededMs, layout().firstLiveMs(header));
+            after = after.retainingFrom(fromMs < layout().retentionStartMs(after) ? fromMs : WindowHeader.NOT_RETAINED)
+                    .covering(windowKey);
         }
         if (!after.equals(header)) {
             writtenHeader = after;
@@ -160,6 +165,30 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     final Times times(Ground<K, V> ground, long fromMs, long toMs) {
         WindowHeader header = header(ground);
         return new Times(Math.max(fromMs, layout().firstLiveMs(header)), Math.min(toMs, header.observedMs()));
+    }
+
+    /**
+     * Returns the key ranges for a range of times. Retained windows can be any number of segments apart, so empty segments
+     * are then left out.
+     */
+    final List<KeyRange> ranges(Ground<K, V> ground, Times times, Function<Times, List<KeyRange>> ofTimes) {
+        if (times.fromMs > times.toMs
+                || (times.toMs - times.fromMs) / 2 <= spec.retentionMs()
+                || layout().order() == WindowLayout.Order.BY_TIME) {
+            return ofTimes.apply(times);
+        }
+        List<KeyRange> ranges = new ArrayList<>();
+        long intervalMs = layout().segmentIntervalMs();
+        for (long doneMs = times.fromMs - 1; doneMs < times.toMs; ) {
+            KeyValue<Bytes, byte[]> next = ground.bytes().nearest(layout().segments(doneMs + 1, times.toMs), true);
+            if (next == null) {
+                break;
+            }
+            long startMs = layout().timeOf(next.key) / intervalMs * intervalMs;
+            doneMs = Math.min(times.toMs, LongMath.saturatedAdd(startMs, intervalMs - 1));
+            ranges.addAll(ofTimes.apply(new Times(Math.max(times.fromMs, startMs), doneMs)));
+        }
+        return ranges;
     }
 
     /** Opens all ranges now, so that the iterator sees the store as it is now. */

@@ -83,10 +83,12 @@ class WindowEntries<K, S> implements KeyValueIterator<K, S> {
     @SuppressWarnings("NullAway") // A value that the deserializer makes nothing of is null here, as it is in fetch.
     public KeyValue<K, S> next() {
         StoreIterator current = current();
-        KeyValue<K, S> entry = KeyValue.pair(keys.apply(current.key(), current.value()), values.apply(current.value()));
+        Bytes key = current.key();
+        byte[] value = current.value();
+        // Advanced first, so that a caller can continue behind an unreadable row.
         current.advance();
         findNext();
-        return entry;
+        return KeyValue.pair(keys.apply(key, value), values.apply(value));
     }
 
     @Override

@@ -100,7 +100,8 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
             if (key != null) {
                 int sequence = Math.max(after.sequence(), form.sequenceOf(key));
                 after = after.after(form.timeOf(key), record.timestamp(), sequence)
-                        .retainingFrom(retainedFromMs(record.headers()));
+                        .retainingFrom(retainedFromMs(record.headers()))
+                        .covering(key);
             }
         }
         WindowHeader reached = after;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It lies in the store as an entry of its own, which no changelog has: so it is committed, dropped and found again after a crash
  * together with the versions. A restore makes it anew from the changelog.
  *
- * @param observedMs highest timestamp that was put; -1 before the first
+ * @param observedMs the highest timestamp that was put, held back by the watermark; -1 before the first
  * @param expiredMs no moment before this one waits to be taken note of, see {@link VersionedLayout}
  */
 record VersionedHeader(long observedMs, long expiredMs) {

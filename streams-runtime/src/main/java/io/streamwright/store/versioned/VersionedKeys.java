@@ -13,6 +13,7 @@ import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,9 +67,14 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
         for (LogRecord record : records) {
             byte[] key = record.key();
             if (key != null) {
-                versions.put(key, record.value(), record.timestamp());
+                versions.restore(key, record);
             }
         }
         return new StoreUpdate(update.store(), update.position(), store.takeWrites());
+    }
+
+    @Override
+    public Header[] headers(TransactionalStore store, Overlay.Write write, ValueLayout values) {
+        return write.headersOfDeletion();
     }
 }

@@ -3,13 +3,18 @@ package io.streamwright.store.versioned;
 import static io.streamwright.state.VersionedKeyValueStore.PUT_RETURN_CODE_NOT_PUT;
 import static io.streamwright.state.VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
 
+import com.google.common.primitives.Longs;
 import io.streamwright.KeyValue;
+import io.streamwright.log.LogRecord;
 import io.streamwright.state.BuiltInVersionedStore;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +44,9 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
     /** How many moments a put takes note of; it adds one. */
     private static final int MOMENTS_PER_PUT = 2;
 
+    /** The changelog header of a version that was ahead of the watermark, so that a restore keeps the same history. */
+    private static final String STORE_TIME = "streamwright.storeTime";
+
     VersionedHeader header() {
         VersionedHeader header = VersionedHeader.of(bytes.get(VersionedHeader.KEY));
         return header == null ? VersionedHeader.FRESH : header;
@@ -55,13 +63,28 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
 
     /** Adds a version, a deletion if the value is null; returns what the store's {@code put} returns. */
     long put(byte[] key, byte @Nullable [] value, long timestampMs) {
+        return put(key, value, timestampMs, timestampMs - bytes.currentLeadMs());
+    }
+
+    /** Adds the version of a changelog record. */
+    void restore(byte[] key, LogRecord record) {
+        Header time = new RecordHeaders(record.headers()).lastHeader(STORE_TIME);
+        put(
+                key,
+                record.value(),
+                record.timestamp(),
+                time == null ? record.timestamp() : Longs.fromByteArray(time.value()));
+    }
+
+    private long put(byte[] key, byte @Nullable [] value, long timestampMs, long streamTimeMs) {
         VersionedHeader before = header();
         if (timestampMs < horizonMs(before)) {
             return PUT_RETURN_CODE_NOT_PUT;
         }
-        bytes.put(VersionedLayout.version(key, timestampMs), VersionedLayout.toStored(value));
+        VersionedHeader advanced = before.observing(streamTimeMs);
+        write(VersionedLayout.version(key, timestampMs), VersionedLayout.toStored(value), advanced);
         bytes.put(VersionedLayout.moment(timestampMs, key), VersionedLayout.NOTHING);
-        VersionedHeader after = expired(before.observing(timestampMs));
+        VersionedHeader after = expired(advanced);
         if (!after.equals(before)) {
             bytes.put(VersionedHeader.KEY, after.toBytes());
         }
@@ -70,8 +93,18 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
             return PUT_RETURN_CODE_VALID_TO_UNDEFINED;
         }
         KeyValue<Bytes, byte[]> newest = Objects.requireNonNull(newestChange(key));
-        bytes.put(newest.key, newest.value);
+        write(newest.key, newest.value, advanced);
         return validToMs;
+    }
+
+    private void write(Bytes version, byte[] stored, VersionedHeader header) {
+        boolean isAhead = VersionedLayout.timestampOf(version) > header.observedMs();
+        bytes.put(
+                version,
+                stored,
+                isAhead
+                        ? new Header[] {new RecordHeader(STORE_TIME, Longs.toByteArray(header.observedMs()))}
+                        : LogRecord.NO_HEADERS);
     }
 
     private @Nullable Long nextMs(byte[] key, long timestampMs) {

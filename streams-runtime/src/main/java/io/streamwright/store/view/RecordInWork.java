@@ -14,4 +14,9 @@ public interface RecordInWork {
     default Headers headers() {
         return new RecordHeaders();
     }
+
+    /** Returns how much to subtract from its timestamp before that may expire older state. */
+    default long leadMs() {
+        return 0;
+    }
 }

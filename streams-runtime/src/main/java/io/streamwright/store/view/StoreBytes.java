@@ -77,4 +77,9 @@ public interface StoreBytes {
 
     /** Returns whether the store was closed. */
     boolean isClosed();
+
+    /** See {@link RecordInWork#leadMs}. */
+    default long currentLeadMs() {
+        return 0;
+    }
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param form how its keys are written
  * @param order in which it was made
  * @param retainedFromMs the earliest time that is kept beyond the retention, or {@link #NOT_RETAINED}, which is not stored
+ * @param longestMs the length of the longest session written while windows were retained; stored only during that time
  */
 public record WindowHeader(
         long observedMs,
@@ -28,7 +29,8 @@ public record WindowHeader(
         long segmentIntervalMs,
         KeyForm form,
         WindowLayout.Order order,
-        long retainedFromMs) {
+        long retainedFromMs,
+        long longestMs) {
     /** The retention alone decides when windows expire. */
     public static final long NOT_RETAINED = Long.MAX_VALUE;
 
@@ -42,7 +44,7 @@ public record WindowHeader(
 
     /** Returns what a new store begins with. */
     static WindowHeader fresh(long segmentIntervalMs, KeyForm form, WindowLayout.Order order) {
-        return new WindowHeader(NONE_MS, NONE_MS, 0, segmentIntervalMs, form, order, NOT_RETAINED);
+        return new WindowHeader(NONE_MS, NONE_MS, 0, segmentIntervalMs, form, order, NOT_RETAINED, 0);
     }
 
     /**
@@ -62,7 +64,8 @@ public record WindowHeader(
                 bytes.getLong(),
                 constant(FORMS, KeyForm::code, bytes.get()),
                 constant(ORDERS, WindowLayout.Order::code, bytes.get()),
-                retainedFromMs(stored));
+                retainedFromMs(stored),
+                stored.length == SIZE ? 0 : bytes.getLong(SIZE + Long.BYTES));
     }
 
     /** Reads only {@link #retainedFromMs()} of a stored header. */
@@ -84,14 +87,14 @@ public record WindowHeader(
 
     /** Returns the stored bytes. */
     public byte[] toBytes() {
-        ByteBuffer bytes = ByteBuffer.allocate(retainedFromMs == NOT_RETAINED ? SIZE : SIZE + Long.BYTES)
+        ByteBuffer bytes = ByteBuffer.allocate(retainedFromMs == NOT_RETAINED ? SIZE : SIZE + 2 * Long.BYTES)
                 .putLong(observedMs)
                 .putLong(newestMs)
                 .putInt(sequence)
                 .putLong(segmentIntervalMs)
                 .put((byte) form.code())
                 .put((byte) order.code());
-        return (bytes.hasRemaining() ? bytes.putLong(retainedFromMs) : bytes).array();
+        return (bytes.hasRemaining() ? bytes.putLong(retainedFromMs).putLong(longestMs) : bytes).array();
     }
 
     /**
@@ -109,12 +112,14 @@ public record WindowHeader(
                 segmentIntervalMs,
                 form,
                 order,
-                retainedFromMs);
+                retainedFromMs,
+                longestMs);
     }
 
     /** Returns the same with another number of the last value. */
     public WindowHeader withSequence(int newSequence) {
-        return new WindowHeader(observedMs, newestMs, newSequence, segmentIntervalMs, form, order, retainedFromMs);
+        return new WindowHeader(
+                observedMs, newestMs, newSequence, segmentIntervalMs, form, order, retainedFromMs, longestMs);
     }
 
     /** Returns the number of the next value that is kept beside others. */
@@ -126,6 +131,15 @@ public record WindowHeader(
     public WindowHeader retainingFrom(long timeMs) {
         return timeMs == retainedFromMs
                 ? this
-                : new WindowHeader(observedMs, newestMs, sequence, segmentIntervalMs, form, order, timeMs);
+                : new WindowHeader(observedMs, newestMs, sequence, segmentIntervalMs, form, order, timeMs, longestMs);
+    }
+
+    /** Returns this header with a {@link #longestMs()} that covers the window of a changelog key. */
+    public WindowHeader covering(byte[] windowKey) {
+        long lengthMs = form == KeyForm.SESSION ? SessionKey.endOf(windowKey) - SessionKey.startOf(windowKey) : 0;
+        return retainedFromMs == NOT_RETAINED || lengthMs <= longestMs
+                ? this
+                : new WindowHeader(
+                        observedMs, newestMs, sequence, segmentIntervalMs, form, order, retainedFromMs, lengthMs);
     }
 }

@@ -172,7 +172,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         }
         boolean allKeys = keyFrom == null && keyTo == null;
         if (order == Order.BY_TIME || (allKeys && !order.isTwice)) {
-            return List.of(new KeyRange(segment(segmentOf(fromMs)), behind(segmentOf(toMs))));
+            return List.of(segments(fromMs, toMs));
         }
         List<KeyRange> ranges = new ArrayList<>();
         for (long segment = segmentOf(fromMs); segment <= segmentOf(toMs); segment++) {
@@ -187,6 +187,11 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
             }
         }
         return ranges;
+    }
+
+    /** Returns the whole segments of a range of times. */
+    public KeyRange segments(long fromMs, long toMs) {
+        return new KeyRange(segment(segmentOf(fromMs)), behind(segmentOf(toMs)));
     }
 
     /** Returns where the windows of one key lie, in ascending order; windows of longer keys may lie among them. */
