@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>Immutable.
  */
 public class StreamsConfig extends AbstractConfig
-        implements EngineSettingNames, StoreSettingNames, LogSettingNames, AssignmentSettingNames {
+        implements EngineSettingNames, StoreSettingNames, TimeSettingNames, LogSettingNames, AssignmentSettingNames {
 
     private static final Logger log = LoggerFactory.getLogger(StreamsConfig.class);
     private static final ConfigDef DEFINITION = StreamsConfigDef.definition();

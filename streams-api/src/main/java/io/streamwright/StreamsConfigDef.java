@@ -200,6 +200,7 @@ final class StreamsConfigDef {
     private static final List<Setting> SETTINGS = Stream.of(
                     GENERAL,
                     StoreSettings.SETTINGS,
+                    EventTimeSettings.SETTINGS,
                     TopologySettings.SETTINGS,
                     ClusterSettings.SETTINGS,
                     ErrorSettings.SETTINGS,

@@ -98,6 +98,11 @@ final class StreamsConfigTest {
         Set<String> ourOwn = Set.of(
                 "application.id",
                 "deployment.accepted.changes",
+                "watermarks.enabled",
+                "watermark.idle.ms",
+                "source.idle.advance.ms",
+                "max.timestamp.ahead.ms",
+                "late.records.topic",
                 "bootstrap.servers",
                 "state.dir",
                 "default.timestamp.extractor",

@@ -3,6 +3,7 @@ package io.streamwright.topology;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A context that takes down what operators tell their task, beside what they forward.
@@ -13,8 +14,25 @@ public interface OperatorNotes {
     /** No window of a store has closed yet. */
     long NONE_CLOSED_MS = -1;
 
-    /** An operator leaves a record aside: it is late, or lacks what the operator needs. */
-    void countDropped();
+    /**
+     * Counts the current record as dropped, and writes it to the topic for late records if that applies.
+     *
+     * @return how many records the operator has dropped for this reason, if a warning is due; otherwise 0
+     */
+    long dropped(DropReason reason, String detail);
+
+    /**
+     * Opens the operator's clock, in {@code init}. Operators that give the same name share one.
+     *
+     * @param name the name of the operator's store
+     * @param observedMs the highest timestamp in that store
+     * @param earliestResult maps a stream time to a lower bound for the timestamps of the results still to come
+     * @param listener emits the due results; called when time has advanced without a record, and after a pause
+     */
+    OperatorClock clock(String name, long observedMs, LongUnaryOperator earliestResult, Runnable listener);
+
+    /** Returns the time of an upstream operator's clock. */
+    long timeMs(String clock);
 
     /**
      * Returns the time up to which windows of a store have closed, their final results passed on; {@link #NONE_CLOSED_MS} if none has. It

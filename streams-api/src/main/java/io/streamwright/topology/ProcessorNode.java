@@ -26,19 +26,23 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
     }
 
     /** What a processor node runs: a processor that may change keys, or one that may not. */
-    public sealed interface Work {}
+    public sealed interface Work {
+        /** Returns whether it is a DSL operator, whose effect on timestamps is known. */
+        boolean isBuiltIn();
+    }
 
     /**
      * A processor that may change keys.
      *
      * @param supplier returns a new processor at each call
      */
-    public record FreeKey(Supplier<? extends Processor<?, ?, ?, ?>> supplier) implements Work {}
+    public record FreeKey(Supplier<? extends Processor<?, ?, ?, ?>> supplier, boolean isBuiltIn) implements Work {}
 
     /**
      * A processor whose records keep their key.
      *
      * @param supplier returns a new processor at each call
      */
-    public record FixedKey(Supplier<? extends FixedKeyProcessor<?, ?, ?>> supplier) implements Work {}
+    public record FixedKey(Supplier<? extends FixedKeyProcessor<?, ?, ?>> supplier, boolean isBuiltIn)
+            implements Work {}
 }

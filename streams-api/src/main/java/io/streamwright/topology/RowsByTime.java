@@ -12,10 +12,10 @@ import java.util.List;
 public interface RowsByTime<K> {
 
     /**
-     * Returns the keys of all rows whose time is not after a given one, in the order of time. Costs in proportion to their number; next to
+     * Returns the keys of the first rows whose time is not after a given one, in the order of time. Costs in proportion to their number; next to
      * nothing if there are none.
      *
      * @param timeMs in ms since the epoch; may be negative
      */
-    List<K> keysNotAfter(long timeMs);
+    List<K> keysNotAfter(long timeMs, int maxKeys);
 }

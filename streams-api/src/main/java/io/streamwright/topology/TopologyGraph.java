@@ -164,7 +164,7 @@ public final class TopologyGraph {
         checkPlace(name, parents);
         ProcessorSupplier<?, ?, ?, ?> wrapped = returned(name, wrapper.wrapProcessorSupplier(name, supplier));
         checkSupplier(name, wrapped);
-        addProcessor(name, new ProcessorNode.FreeKey(wrapped), wrapped, parents);
+        addProcessor(name, new ProcessorNode.FreeKey(wrapped, isBuiltIn(supplier)), wrapped, parents);
     }
 
     /**
@@ -177,7 +177,7 @@ public final class TopologyGraph {
         FixedKeyProcessorSupplier<?, ?, ?> wrapped =
                 returned(name, wrapper.wrapFixedKeyProcessorSupplier(name, supplier));
         checkSupplier(name, wrapped);
-        addProcessor(name, new ProcessorNode.FixedKey(wrapped), wrapped, parents);
+        addProcessor(name, new ProcessorNode.FixedKey(wrapped, isBuiltIn(supplier)), wrapped, parents);
     }
 
     /**
@@ -243,7 +243,7 @@ public final class TopologyGraph {
             StoreBuilder<?> builder, SourceNode source, String processor, ProcessorSupplier<?, ?, ?, ?> supplier) {
         builder.withLoggingDisabled();
         add(source);
-        add(new ProcessorNode(processor, List.of(source.name()), new ProcessorNode.FreeKey(supplier), Set.of()));
+        add(new ProcessorNode(processor, List.of(source.name()), new ProcessorNode.FreeKey(supplier, false), Set.of()));
         stores.put(builder.name(), builder);
         storesOf.put(processor, new HashSet<>(Set.of(builder.name())));
     }
@@ -285,6 +285,15 @@ public final class TopologyGraph {
                             + ": return ProcessorWrapper.asWrapped(supplier) or asWrappedFixedKey(supplier) to leave it as it is");
         }
         return wrapped;
+    }
+
+    /** A supplier of the DSL may only wrap the user's, so its processor decides. */
+    private static boolean isBuiltIn(Supplier<?> supplier) {
+        return isOfDsl(supplier) && isOfDsl(supplier.get());
+    }
+
+    private static boolean isOfDsl(Object object) {
+        return object.getClass().getName().startsWith("io.streamwright.dsl.");
     }
 
     private static void checkSupplier(String name, Supplier<?> supplier) {

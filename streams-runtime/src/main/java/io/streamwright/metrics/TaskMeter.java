@@ -5,10 +5,12 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.processor.TaskId;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.Sensor;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.metrics.Sensor;
 public final class TaskMeter {
     private static final String TASK_GROUP = "stream-task-metrics";
     private static final String THREAD_GROUP = "stream-thread-metrics";
+    private static final String NODE_GROUP = "stream-processor-node-metrics";
 
     private final AppMetrics metrics;
     private final List<Sensor> sensors = new ArrayList<>();
@@ -31,6 +34,8 @@ public final class TaskMeter {
     private final Sensor commits;
     private final Sensor aborts;
     private final Map<ErrorCategory, Sensor> errors = new EnumMap<>(ErrorCategory.class);
+    private final Map<DropSite, Sensor> dropSensors = new HashMap<>();
+    private final Map<DropSite, Long> reportedDrops = new HashMap<>();
     private TaskCounters reported = TaskCounters.NONE;
     // Volatile: written by the worker, read by whoever looks at the metrics.
     private volatile Optional<WaitingWindows> waiting = Optional.empty();
@@ -99,6 +104,22 @@ public final class TaskMeter {
     public void report(Optional<WaitingWindows> waitingNow, int openIteratorsNow) {
         waiting = waitingNow;
         openIterators = openIteratorsNow;
+    }
+
+    /** Takes over the task's counts of dropped records. */
+    public void reportDrops(Map<DropSite, Long> drops) {
+        drops.forEach((site, count) -> record(
+                dropSensors.computeIfAbsent(site, this::dropSensor), count - reportedDrops.getOrDefault(site, 0L)));
+        reportedDrops.putAll(drops);
+    }
+
+    private Sensor dropSensor(DropSite site) {
+        Map<String, String> siteTags = new TreeMap<>(tags);
+        siteTags.put("processor-node-id", site.node());
+        siteTags.put("reason", site.reason());
+        Sensor sensor = metrics.addEvents("operator-drops", NODE_GROUP, siteTags);
+        sensors.add(sensor);
+        return sensor;
     }
 
     private static void record(Sensor sensor, long events) {

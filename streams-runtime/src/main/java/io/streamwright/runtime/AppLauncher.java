@@ -17,6 +17,7 @@ import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExcept
 import io.streamwright.log.LogClient;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.ReaderOptions;
+import io.streamwright.loop.BlockingCalls;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.assignment.AssignmentConfigs;
 import io.streamwright.processor.assignment.TaskInfo;
@@ -35,6 +36,7 @@ import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.runtime.topics.TopicWatcher;
 import io.streamwright.store.changelog.ChangelogEnds;
 import io.streamwright.task.StandbyTask;
+import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.topology.Blueprint;
 import java.time.Duration;
 import java.util.List;
@@ -95,6 +97,16 @@ final class AppLauncher {
         SharedPlan plan = calls.make("look up the topics", () -> plan(log));
         var deployment = new DeploymentCheck(program, plan.current(), config, log.forBookkeeping(), support.clock());
         calls.make("check the deployment", deployment::verify).log();
+        var sampler = new BlockingCalls(settings.workers().namePrefix() + "-watermarks");
+        app.stopOnRelease(sampler::close);
+        var upstream = new UpstreamMonitor(
+                program,
+                () -> plan.current().tasks(),
+                settings.applicationId(),
+                settings.task().time(),
+                log.topics(),
+                support.clock(),
+                sampler);
         TaskFactory factory = new TaskFactory(
                 program,
                 settings,
@@ -102,6 +114,7 @@ final class AppLauncher {
                 log,
                 app::membership,
                 topics,
+                upstream,
                 restoreReports,
                 app.globalStores());
         Function<TaskId, StandbyTask> opener = opener(plan, factory);
@@ -136,7 +149,7 @@ final class AppLauncher {
                 standbys,
                 () -> app.membership().requestRound());
         int globalTasks = globals.isPresent() ? 1 : 0;
-        app.meter(new ProgressMeter(support.board(), log, () -> workers.held().size() + globalTasks));
+        app.meter(new ProgressMeter(support.board(), log, () -> workers.held().size() + globalTasks, upstream));
         app.workers(workers);
         seat.begin(workers);
         LOG.info(

@@ -6,6 +6,7 @@ import io.streamwright.metrics.TaskCounters;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskEnvironment;
 import io.streamwright.task.TaskStatus;
+import io.streamwright.task.time.UpstreamMonitor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntSupplier;
@@ -23,6 +24,7 @@ final class ProgressMeter {
     private final StatusBoard board;
     private final LogClient log;
     private final IntSupplier tasks;
+    private final UpstreamMonitor upstream;
 
     /**
      * Makes a meter.
@@ -31,7 +33,8 @@ final class ProgressMeter {
      * @param log says how far their inputs go
      * @param tasks returns how many tasks this instance has, those that feed global stores included
      */
-    ProgressMeter(StatusBoard board, LogClient log, IntSupplier tasks) {
+    ProgressMeter(StatusBoard board, LogClient log, IntSupplier tasks, UpstreamMonitor upstream) {
+        this.upstream = upstream;
         this.board = board;
         this.log = log;
         this.tasks = tasks;
@@ -55,6 +58,11 @@ final class ProgressMeter {
         for (Map.Entry<TopicPartition, Long> end :
                 log.topics().stableOffsets(consumed.keySet()).entrySet()) {
             lag += Math.max(0, end.getValue() - consumed.getOrDefault(end.getKey(), 0L));
+        }
+        if (settled && lag == 0) {
+            // A task without new records may still have windows to close.
+            long version = upstream.refresh();
+            settled = before.statuses().values().stream().allMatch(status -> status.sampleVersion() >= version);
         }
         boolean unchanged = board.snapshot().version() == before.version();
         return new AppProgress(

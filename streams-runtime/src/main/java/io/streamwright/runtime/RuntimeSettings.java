@@ -7,6 +7,7 @@ import io.streamwright.loop.Jitter;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
+import io.streamwright.task.time.TimeSettings;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
 import java.util.Map;
@@ -91,6 +92,7 @@ record RuntimeSettings(
                                 config.deserializationExceptionHandler(),
                                 config.processingExceptionHandler(),
                                 config.productionExceptionHandler(),
-                                config.errorClassifier())));
+                                config.errorClassifier()),
+                        TimeSettings.of(config)));
     }
 }

@@ -22,6 +22,7 @@ import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.task.Task;
+import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
@@ -125,6 +126,16 @@ public final class SteppedApp {
             LogReader reader = log.openReader(ReaderOptions.DEFAULT);
             Optional<GlobalFactory.Opened> globals =
                     new GlobalFactory(program, settings).open(plan.globalInputs(), log, support, reports);
+            boolean partitioned =
+                    plan.tasks().stream().anyMatch(task -> task.id().partition() > 0);
+            var upstream = new UpstreamMonitor(
+                    program,
+                    plan::tasks,
+                    settings.applicationId(),
+                    settings.task().time().forDriver(partitioned),
+                    log.topics(),
+                    clock,
+                    null);
             TaskFactory factory = new TaskFactory(
                     program,
                     settings,
@@ -132,10 +143,11 @@ public final class SteppedApp {
                     log,
                     () -> membership,
                     topics,
+                    upstream,
                     reports,
                     GlobalFactory.Opened.stores(globals));
             Worker worker = new Worker(settings.applicationId(), plan.tasks(), factory, reader, support);
-            running = new Running(worker, membership, globals.orElse(null));
+            running = new Running(worker, upstream, membership, globals.orElse(null));
             worker.start();
         } catch (Throwable e) {
             stopAfter(e, membership);
@@ -175,7 +187,7 @@ public final class SteppedApp {
         RunLoop.clearInterrupt(settings.applicationId());
         boolean fed = global != null && global.step(nowMs());
         // No time passes here, so a crashed task's transaction on a global topic ends only when the task reopens.
-        boolean worked = (global == null || global.isReady() || global.isBlocked()) && current.worker.step();
+        boolean worked = (global == null || global.isReady() || global.isBlocked()) && current.stepWorker();
         return fed || worked;
     }
 
@@ -270,7 +282,16 @@ public final class SteppedApp {
     }
 
     /** What there is between start and stop. Owner: as the application. */
-    private record Running(Worker worker, GroupMembership membership, GlobalFactory.@Nullable Opened globals) {
+    private record Running(
+            Worker worker,
+            UpstreamMonitor upstream,
+            GroupMembership membership,
+            GlobalFactory.@Nullable Opened globals) {
+
+        /** Watermarks are sampled whenever the worker has run out of work. */
+        boolean stepWorker() {
+            return worker.step() || (upstream.refresh() > 0 && worker.step());
+        }
 
         @Nullable
         GlobalReader globalReader() {

@@ -19,6 +19,7 @@ import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.TaskEnvironment;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.input.TaskInput;
+import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
@@ -58,6 +59,7 @@ final class TaskFactory {
     private final Supplier<GroupMembership> membership;
     private final TopicSetup topics;
     private final OffsetHistory offsetHistory;
+    private final UpstreamMonitor upstream;
     private final RestoreProgress restoreProgress;
     private final TaskDefinition.GlobalStores globals;
 
@@ -68,6 +70,7 @@ final class TaskFactory {
             LogClient log,
             Supplier<GroupMembership> membership,
             TopicSetup topics,
+            UpstreamMonitor upstream,
             RestoreProgress restoreProgress,
             TaskDefinition.GlobalStores globals) {
         this.program = program;
@@ -79,6 +82,7 @@ final class TaskFactory {
         this.topics = topics;
         this.offsetHistory =
                 new OffsetHistory(log.topics(), settings.applicationId(), settings.stateDirectory(), Clock.system());
+        this.upstream = upstream;
         this.restoreProgress = restoreProgress;
         this.globals = globals;
     }
@@ -116,6 +120,7 @@ final class TaskFactory {
                 taskSettings,
                 input,
                 resources,
+                upstream,
                 events,
                 topics::outputPartitions);
     }

@@ -339,6 +339,7 @@ final class Worker {
         TaskStatus status = task.status();
         support.board().publish(new StatusBoard.TaskStatusReport(task.id(), status));
         scheduled.meter().report(status.counters());
+        scheduled.meter().reportDrops(task.drops());
         scheduled.meter().report(status.waiting(), task.openIterators());
     }
 

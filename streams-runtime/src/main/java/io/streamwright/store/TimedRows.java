@@ -119,15 +119,18 @@ final class TimedRows extends TransactionalStore {
         }
     }
 
-    /** Returns the keys of all rows whose time is not after a given one, in the order of time. */
-    List<Bytes> keysNotAfter(long timeMs) {
+    /** Returns the keys of the first rows whose time is not after a given one, in the order of time. */
+    List<Bytes> keysNotAfter(long timeMs, int maxKeys) {
         if (earliestMs > timeMs) {
             return List.of();
         }
         List<Bytes> keys = new ArrayList<>();
         // What was deleted before the earliest is not walked over again.
         try (MergedIterator entries = times.iterate(RowTime.between(earliestMs, timeMs), true)) {
-            while (entries.isValid()) {
+            if (entries.isValid()) {
+                earliestMs = RowTime.timeOf(entries.key());
+            }
+            while (entries.isValid() && keys.size() < maxKeys) {
                 keys.add(RowTime.keyOf(entries.key()));
                 entries.advance();
             }

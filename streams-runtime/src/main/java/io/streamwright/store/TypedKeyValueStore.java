@@ -227,12 +227,12 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         }
 
         @Override
-        public List<K> keysNotAfter(long timeMs) {
+        public List<K> keysNotAfter(long timeMs, int maxKeys) {
             Ground<K, V> ground = ground();
             if (!(ground.bytes() instanceof TimedRows rows)) {
                 throw new IllegalStateException("store " + name() + " does not find rows by time");
             }
-            return rows.keysNotAfter(timeMs).stream()
+            return rows.keysNotAfter(timeMs, maxKeys).stream()
                     .map(key -> ground.serdes().readKey(key, rows.get(key), LogRecord.NO_HEADERS))
                     .toList();
         }

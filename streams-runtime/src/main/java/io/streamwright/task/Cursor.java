@@ -66,6 +66,12 @@ final class Cursor implements RecordInWork {
         return frame.timestamp;
     }
 
+    @Override
+    public long leadMs() {
+        GraphNode node = frame.node;
+        return node == null ? 0 : node.time().leadMs();
+    }
+
     void timestamp(long timestamp) {
         frame.timestamp = timestamp;
     }

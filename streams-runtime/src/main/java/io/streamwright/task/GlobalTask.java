@@ -79,6 +79,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         parts.forEach(part -> locations.put(storeOf(part), location(required(builders, storeOf(part)))));
         this.context = new TaskContext(
                 environment,
+                settings.time(),
                 whole(parts),
                 this,
                 cursor -> TaskStores.open(new TaskStoresOptions(
@@ -307,7 +308,8 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
                 TransactionCounters.NONE,
                 Map.copyOf(consumed),
                 Optional.empty(),
-                settled);
+                settled,
+                Long.MAX_VALUE);
     }
 
     /** Closes the stores. Nobody may be reading them any more: the threads that did have ended. */

@@ -1,6 +1,7 @@
 package io.streamwright.task;
 
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.time.OperatorClocks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,11 +12,17 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class GraphNode {
     private final String name;
+    private final OperatorClocks.Node time;
     private final ForwardCall forwardCall = new ForwardCall();
     private GraphNode[] children = new GraphNode[0];
 
-    GraphNode(String name) {
+    GraphNode(String name, OperatorClocks.Node time) {
+        this.time = time;
         this.name = name;
+    }
+
+    final OperatorClocks.Node time() {
+        return time;
     }
 
     String name() {
@@ -41,8 +48,10 @@ abstract class GraphNode {
     /** Takes one record, depth first: returns when all children are done with what came of it. */
     abstract void process(Record<@Nullable Object, @Nullable Object> record);
 
-    /** Forwards what was held back for the commit; most nodes hold nothing back. */
-    void emitPending() {}
+    /** Forwards the results that are due or cached, for a commit. */
+    void emitPending() {
+        time.advance();
+    }
 
     /** Forwards cached table updates ahead of the commit. */
     void flushCache() {}

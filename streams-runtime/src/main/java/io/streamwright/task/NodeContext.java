@@ -12,7 +12,10 @@ import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.topology.CacheAccounting;
+import io.streamwright.topology.DropReason;
+import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.OriginContext;
 import java.io.File;
@@ -22,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
@@ -39,18 +44,32 @@ final class NodeContext
                 OperatorNotes {
     private final TaskContext task;
     private final GraphNode node;
+    private final RecordFaults faults;
     private final Set<String> stores;
     private final Map<String, GraphNode> earlierNodes;
     private final int position;
 
     private boolean hasCache;
 
-    NodeContext(TaskContext task, GraphNode node, Set<String> stores, Map<String, GraphNode> earlierNodes) {
+    private @Nullable Thread thread;
+
+    NodeContext(
+            TaskContext task,
+            GraphNode node,
+            RecordFaults faults,
+            Set<String> stores,
+            Map<String, GraphNode> earlierNodes) {
         this.task = task;
         this.node = node;
+        this.faults = faults;
         this.stores = stores;
         this.earlierNodes = earlierNodes;
         this.position = earlierNodes.size();
+    }
+
+    /** Makes the calling thread the only one that may forward and schedule. */
+    void bindToThread() {
+        thread = Thread.currentThread();
     }
 
     TaskContext task() {
@@ -140,7 +159,17 @@ final class NodeContext
         cursor.record(before);
     }
 
+    /** Checked before anything changes, so that a caller who catches the exception leaves the task intact. */
+    private void checkThread() {
+        if (Thread.currentThread() != thread) {
+            throw new IllegalStateException("processor " + node.name() + " used its context from thread "
+                    + Thread.currentThread().getName() + ", which does not own the task;"
+                    + " queue the result and forward it from process() or a punctuation");
+        }
+    }
+
     private void checkAtWork() {
+        checkThread();
         if (task.cursor().node() != node) {
             throw new IllegalStateException("processor " + node.name()
                     + " may forward only while it processes a record, runs a punctuation or emits for a commit");
@@ -183,8 +212,23 @@ final class NodeContext
     }
 
     @Override
-    public void countDropped() {
-        task.countDropped();
+    public long dropped(DropReason reason, String detail) {
+        if (reason == DropReason.LATE && faults.writesDeadLetters()) {
+            task.drops()
+                    .deadLetter(node.name(), task.cursor(), detail)
+                    .ifPresent(letter -> faults.writeLate(task.faultContext(node), letter));
+        }
+        return task.drops().count(node.name(), reason);
+    }
+
+    @Override
+    public OperatorClock clock(String name, long observedMs, LongUnaryOperator earliestResult, Runnable listener) {
+        return node.time().open(name, observedMs, earliestResult, listener);
+    }
+
+    @Override
+    public long timeMs(String clock) {
+        return task.clocks().timeMs(clock);
     }
 
     @Override
@@ -240,6 +284,7 @@ final class NodeContext
 
     @Override
     public Cancellable schedule(Duration interval, PunctuationType type, Punctuator punctuator) {
+        checkThread();
         requireTask("punctuations");
         long intervalMs = positiveMs(interval);
         long first = switch (type) {
@@ -247,11 +292,12 @@ final class NodeContext
             case STREAM_TIME -> 0;
             case WALL_CLOCK_TIME -> task.environment().clock().nowMs() + intervalMs;
         };
-        return task.punctuations().schedule(node, type, first, intervalMs, punctuator);
+        return task.punctuations().schedule(node, type, first, OptionalLong.empty(), intervalMs, punctuator);
     }
 
     @Override
     public Cancellable schedule(Instant startTime, Duration interval, PunctuationType type, Punctuator punctuator) {
+        checkThread();
         requireTask("punctuations");
         long intervalMs = positiveMs(interval);
         long first = startTime.toEpochMilli();
@@ -265,7 +311,8 @@ final class NodeContext
         if (first <= now) {
             first += ((now - first) / intervalMs + 1) * intervalMs;
         }
-        return task.punctuations().schedule(node, type, first, intervalMs, punctuator);
+        return task.punctuations()
+                .schedule(node, type, first, OptionalLong.of(startTime.toEpochMilli()), intervalMs, punctuator);
     }
 
     /** A processor that keeps a global store belongs to no task. */

@@ -88,6 +88,10 @@ final class ProcessorGraph {
         return node;
     }
 
+    SinkStep sink(String name) {
+        return (SinkStep) child(name);
+    }
+
     SourceStep source(String name) {
         return (SourceStep) child(name);
     }
@@ -163,7 +167,8 @@ final class ProcessorGraph {
                     input("key", node.name(), node.keyDeserializer()),
                     input("value", node.name(), node.valueDeserializer()),
                     extractor,
-                    TAKE_RECORD_TIMESTAMP.contains(extractor.getClass()));
+                    TAKE_RECORD_TIMESTAMP.contains(extractor.getClass()),
+                    task.futureTimestamps(node));
         }
 
         @Override

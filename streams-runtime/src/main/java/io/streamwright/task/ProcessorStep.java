@@ -24,14 +24,15 @@ final class ProcessorStep extends GraphNode {
     private @Nullable Running running;
 
     ProcessorStep(ProcessorNode plan, TaskContext task, RecordFaults faults, Map<String, GraphNode> earlierNodes) {
-        super(plan.name());
+        super(plan.name(), task.clocks().node(plan.name()));
         this.plan = plan;
         this.faults = faults;
-        this.context = new NodeContext(task, this, plan.stores(), earlierNodes);
+        this.context = new NodeContext(task, this, faults, plan.stores(), earlierNodes);
     }
 
     @Override
     void init() {
+        context.bindToThread();
         context.task().cursor().moveTo(this);
         Running made = plan.work() instanceof ProcessorNode.FixedKey fixed
                 ? new FixedKeyRun(this.<FixedKeyProcessor<?, ?, ?>>newInstance(fixed.supplier()))
@@ -65,15 +66,20 @@ final class ProcessorStep extends GraphNode {
 
     @Override
     void emitPending() {
+        emit(super::emitPending);
         if (run().processor() instanceof EmitOnCommit holder) {
-            context.task().cursor().moveTo(this);
-            try {
-                holder.emitPending();
-            } catch (Exception e) { // as above
-                faults.unprocessed(context.task().faultContext(this), null, e);
-            }
-            context.task().cursor().moveTo(null);
+            emit(holder::emitPending);
         }
+    }
+
+    private void emit(Runnable emission) {
+        context.task().cursor().moveTo(this);
+        try {
+            emission.run();
+        } catch (Exception e) { // as above
+            faults.unprocessed(context.task().faultContext(this), null, e);
+        }
+        context.task().cursor().moveTo(null);
     }
 
     @Override

@@ -3,21 +3,30 @@ package io.streamwright.task;
 import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
+import io.streamwright.task.input.SavedTimes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The punctuations that a task's processors asked for.
+ * The punctuations that a task's processors have scheduled.
  *
- * <p>A punctuation runs once however many intervals have passed, and keeps its grid afterwards. Schedules belong to the
- * transaction: processors that are made anew after a rewind schedule again, and the nth schedule of a processor then goes on
- * where the nth one stood at the last commit.
+ * <p>A punctuation runs once however many intervals have passed, and keeps its grid afterwards. After a rewind, the nth
+ * schedule of a processor continues where its nth schedule stood at the last commit. Schedules made in {@code init} also
+ * continue after a restart, because their due times commit with the offsets.
  *
  * <p>Owner: the task.
  */
 final class Punctuations {
+    /** Offset metadata has a size limit. */
+    private static final int MAX_SAVED = 64;
+
+    /** A more frequent punctuation that did nothing is not worth a commit; after a restart it runs once at once. */
+    private static final long ALWAYS_SAVED_INTERVAL_MS = 60_000;
+
     private final List<Schedule> schedules = new ArrayList<>();
 
     private final Map<String, Integer> schedulesByNode = new HashMap<>();
@@ -25,20 +34,39 @@ final class Punctuations {
     private Map<String, Long> committedDueTimes = Map.of();
     private long nextStreamTime = Long.MAX_VALUE;
 
+    /** The committed due times, while the processors are initialized. */
+    private @Nullable SavedTimes restored;
+
     /**
      * Adds a schedule.
      *
      * @param node the processor that asked
      * @param type which time it follows
      * @param firstMs when it is due first; for stream time, a time already passed is due at once
+     * @param startMs the start of its grid, if the processor gave one
      * @param intervalMs its grid, positive
      * @param punctuator what to call
      */
-    Cancellable schedule(GraphNode node, PunctuationType type, long firstMs, long intervalMs, Punctuator punctuator) {
+    Cancellable schedule(
+            GraphNode node,
+            PunctuationType type,
+            long firstMs,
+            OptionalLong startMs,
+            long intervalMs,
+            Punctuator punctuator) {
         int index = schedulesByNode.merge(node.name(), 1, Integer::sum);
         String key = node.name() + "#" + index + "#" + type + "#" + intervalMs;
-        Schedule schedule =
-                new Schedule(node, type, intervalMs, punctuator, key, committedDueTimes.getOrDefault(key, firstMs));
+        long savedMs = restored == null ? firstMs : restored.get(key, firstMs);
+        // A new version of the application may have moved the start.
+        boolean onGrid = startMs.isEmpty() || (savedMs >= startMs.getAsLong() && (savedMs - firstMs) % intervalMs == 0);
+        Schedule schedule = new Schedule(
+                node,
+                type,
+                intervalMs,
+                punctuator,
+                key,
+                committedDueTimes.getOrDefault(key, onGrid ? savedMs : firstMs));
+        schedule.durable = restored != null;
         schedules.add(schedule);
         refreshNextStreamTime();
         return () -> {
@@ -94,6 +122,29 @@ final class Punctuations {
         committedDueTimes = sealedDueTimes;
     }
 
+    /** Initializes the processors, whose schedules continue from the committed due times. */
+    void restore(SavedTimes committed, Runnable initProcessors) {
+        restored = committed;
+        try {
+            initProcessors.run();
+        } finally {
+            restored = null;
+        }
+    }
+
+    /** Adds the due times to a commit, which may be empty otherwise. */
+    void save(SavedTimes saved, boolean transactionIsEmpty) {
+        for (Schedule schedule :
+                schedules.stream().filter(any -> any.durable).limit(MAX_SAVED).toList()) {
+            if (!transactionIsEmpty
+                    || schedule.type == PunctuationType.STREAM_TIME
+                    || schedule.intervalMs >= ALWAYS_SAVED_INTERVAL_MS) {
+                schedule.savedDueMs = schedule.dueMs;
+            }
+            saved.put(schedule.key, schedule.savedDueMs);
+        }
+    }
+
     private long earliest(PunctuationType type) {
         long due = Long.MAX_VALUE;
         for (Schedule schedule : schedules) {
@@ -120,6 +171,8 @@ final class Punctuations {
         final Punctuator punctuator;
         final String key;
         long dueMs;
+        long savedDueMs;
+        boolean durable;
 
         Schedule(GraphNode node, PunctuationType type, long intervalMs, Punctuator punctuator, String key, long dueMs) {
             this.node = node;
@@ -128,6 +181,7 @@ final class Punctuations {
             this.punctuator = punctuator;
             this.key = key;
             this.dueMs = dueMs;
+            this.savedDueMs = dueMs;
         }
     }
 }

@@ -10,7 +10,10 @@ import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.InputRecord;
+import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TaskInputs;
+import io.streamwright.task.time.EventTime;
+import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.TransactionParticipant;
 import java.util.ArrayList;
@@ -51,6 +54,8 @@ final class RecordPipeline implements TransactionParticipant {
     private final ProcessorGraph graph;
     private final TaskInputs inputs;
     private final InputQueues queues;
+    private final EventTime time;
+    private final EmissionBudget emissions;
     private final PoisonSearch search;
     private final TransactionSize size;
     private final CacheLimit cacheLimit;
@@ -58,7 +63,9 @@ final class RecordPipeline implements TransactionParticipant {
 
     private @Nullable RuntimeException restoreFailure;
     private long records;
+    private long recordsAtSeal;
     private boolean commitsStart;
+    private boolean hasInitWrites;
 
     RecordPipeline(
             TaskDefinition definition,
@@ -66,7 +73,8 @@ final class RecordPipeline implements TransactionParticipant {
             TaskContext context,
             ProcessorGraph graph,
             RecordFaults faults,
-            TaskInputs inputs) {
+            TaskInputs inputs,
+            UpstreamMonitor upstream) {
         this.context = context;
         this.settings = settings;
         this.graph = graph;
@@ -77,6 +85,21 @@ final class RecordPipeline implements TransactionParticipant {
         this.size = new TransactionSize(settings.transactionTimeoutMs(), context.environment()::monotonicMs);
         this.cacheLimit = new CacheLimit(settings.transactionTimeoutMs(), settings.commitIntervalMs());
         this.restoringFeeds = restoringFeeds(definition, settings);
+        this.time = new EventTime(
+                context.environment().taskId(),
+                definition.subTopology(),
+                definition.inputs(),
+                queues.all(),
+                context.time(),
+                context.clocks(),
+                upstream);
+        this.emissions = new EmissionBudget(
+                settings.transactionTimeoutMs(),
+                context.environment()::monotonicMs,
+                size,
+                () -> isHeldOutputFull() || context.cachedUpdates() >= cacheLimit.maxUpdates());
+        time.forEachSink((sink, progress) -> graph.sink(sink).reportTo(progress));
+        context.clocks().limitEmissions(emissions::takeResult);
     }
 
     /** Has stores restored through the processors that keep them, where the program says so. */
@@ -141,11 +164,31 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Returns whether {@link #process} has anything to do. */
     boolean hasWork(long nowMs) {
-        return commitsStart || inputs.mayProcess(nowMs) || untilPunctuationMs() == 0;
+        time.poll(nowMs);
+        return commitsStart
+                || hasInitWrites
+                || time.hasWork(nowMs)
+                || (!time.blocksInput() && inputs.mayProcess(nowMs))
+                || untilPunctuationMs() == 0;
+    }
+
+    /** Returns whether processors wrote to stores in {@code init}, and no transaction was opened since. */
+    boolean hasInitWrites() {
+        return hasInitWrites;
+    }
+
+    EventTime time() {
+        return time;
     }
 
     /** Runs due wall-clock punctuations, then processes records until the deadline. A transaction must be open. */
     void process(long nowMs, long deadlineMs) {
+        hasInitWrites = false;
+        time.transactionOpened(nowMs);
+        emissions.renew();
+        if (!context.clocks().isPaused() && time.takeOwedPunctuation()) {
+            punctuateStreamTime();
+        }
         if (commitsStart) {
             // Otherwise a restart would choose a later start offset and skip records.
             commitsStart = false;
@@ -159,8 +202,11 @@ final class RecordPipeline implements TransactionParticipant {
                             this::punctuate);
         }
         int clockStride = 1;
-        while (processBatch(nowMs, deadlineMs, clockStride) && !isFull()) {
+        while (!time.blocksInput() && processBatch(nowMs, deadlineMs, clockStride) && !isFull()) {
             clockStride = FAST_CLOCK_STRIDE;
+        }
+        if (context.clocks().isPaused()) {
+            context.requestCommit(); // the commit continues the emission
         }
     }
 
@@ -189,7 +235,11 @@ final class RecordPipeline implements TransactionParticipant {
                 flush(graph::flushCaches);
                 return false;
             }
-            if (context.isCommitRequested() || search.isFull() || size.isFull() || isHeldOutputFull()) {
+            if (context.isCommitRequested()
+                    || context.clocks().isPaused()
+                    || search.isFull()
+                    || size.isFull()
+                    || isHeldOutputFull()) {
                 return false;
             }
             if (--untilClock == 0) {
@@ -206,7 +256,8 @@ final class RecordPipeline implements TransactionParticipant {
         InputRecord next = queue.take();
         context.cursor()
                 .enterRecord(queue.partition(), next.raw(), next.record().timestamp());
-        context.time().advance(next.record().timestamp());
+        time.onRecord(next.record().timestamp());
+        emissions.renew();
         search.taken();
         size.taken();
         Exception verdict = search.takeVerdict();
@@ -217,6 +268,12 @@ final class RecordPipeline implements TransactionParticipant {
         }
         faults.check();
         clearInterrupt();
+        if (!context.clocks().isPaused()) {
+            punctuateStreamTime();
+        }
+    }
+
+    private void punctuateStreamTime() {
         long streamTime = context.time().streamTime();
         if (context.punctuations().isStreamTimeDue(streamTime)) {
             context.punctuations().punctuate(PunctuationType.STREAM_TIME, streamTime, this::punctuate);
@@ -224,11 +281,16 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     /** Returns in how many milliseconds the next wall-clock punctuation is due; {@link Long#MAX_VALUE} if there is none. */
-    long untilPunctuationMs() {
+    private long untilPunctuationMs() {
         long dueMs = context.punctuations().nextWallClockMs();
         return dueMs == Long.MAX_VALUE
                 ? Long.MAX_VALUE
                 : Math.max(0, dueMs - context.environment().clock().nowMs());
+    }
+
+    /** Returns in how many milliseconds there may be work without input; {@link Long#MAX_VALUE} if never. */
+    long untilTimerMs() {
+        return Math.min(untilPunctuationMs(), time.needsSamples() ? EventTime.POLL_INTERVAL_MS : Long.MAX_VALUE);
     }
 
     private void punctuate(GraphNode node, Punctuator punctuator, long time) {
@@ -260,7 +322,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public void emitPending() {
-        flush(graph::emitPending);
+        flush(() -> time.advance(graph::emitPending, context.punctuations()::isStreamTimeDue));
         size.commitStarted();
         context.heldOutput().release();
     }
@@ -268,6 +330,7 @@ final class RecordPipeline implements TransactionParticipant {
     private void flush(Runnable emission) {
         long updates = context.cachedUpdates();
         long startMs = context.environment().monotonicMs();
+        emissions.renew();
         emission.run();
         cacheLimit.flushed(updates, context.environment().monotonicMs() - startMs);
         context.clearCachedUpdates();
@@ -279,9 +342,11 @@ final class RecordPipeline implements TransactionParticipant {
     public Map<TopicPartition, OffsetAndMetadata> consumedOffsets() {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (InputQueue queue : queues.all()) {
-            CommittedTime time =
-                    new CommittedTime(queue.partitionTime(), context.time().closings());
-            offsets.put(queue.partition(), new OffsetAndMetadata(queue.consumedOffset(), time.encode()));
+            SavedTimes saved = time.save(queue);
+            context.punctuations().save(saved, records == recordsAtSeal && !context.hasWrites());
+            var metadata =
+                    new CommittedTime(queue.partitionTime(), context.time().closings(), saved);
+            offsets.put(queue.partition(), new OffsetAndMetadata(queue.consumedOffset(), metadata.encode()));
             context.stores().notePartitionTime(queue.partition(), queue.partitionTime());
         }
         return offsets;
@@ -305,6 +370,8 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public void sealed(Map<TopicPartition, Long> offsets) {
         context.punctuations().seal();
+        recordsAtSeal = records;
+        hasInitWrites = false;
         search.sealed();
         size.sealed();
         context.transactionBeginsAt(offsets);
@@ -344,21 +411,25 @@ final class RecordPipeline implements TransactionParticipant {
         faults.rewound();
         restoringFeeds.forEach(StoreFeed::close); // all is restored
         context.time().restart();
+        context.drops().rewound();
         context.clearCommitRequest();
         context.heldOutput().discard();
         Map<TopicPartition, Long> offsets = new HashMap<>();
+        SavedTimes saved = new SavedTimes();
         for (InputQueue queue : queues.all()) {
             OffsetAndMetadata position = committed.get(queue.partition());
             long offset = position == null ? startOffset(queue.partition()) : position.offset();
-            CommittedTime time = position == null ? CommittedTime.NONE : CommittedTime.decode(position.metadata());
-            inputs.seek(queue, offset, time.partitionTime());
+            CommittedTime metadata = position == null ? CommittedTime.NONE : CommittedTime.decode(position.metadata());
+            inputs.seek(queue, offset, metadata.partitionTime());
             offsets.put(queue.partition(), offset);
-            context.time().advance(time.partitionTime());
-            time.closings().forEach(context.time()::close);
+            saved.merge(metadata.saved());
+            metadata.closings().forEach(context.time()::close);
             commitsStart |= position == null && inputs.startOffsets().isMoving(queue.partition());
         }
         context.transactionBeginsAt(offsets);
-        graph.init();
+        time.rewind(saved);
+        context.punctuations().restore(saved, graph::init);
+        hasInitWrites = context.hasWrites();
     }
 
     private long startOffset(TopicPartition partition) {

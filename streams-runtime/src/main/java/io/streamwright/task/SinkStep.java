@@ -7,6 +7,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.output.Output;
+import io.streamwright.task.time.OutputProgress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +40,9 @@ final class SinkStep extends GraphNode {
     private final Output output;
     private final RecordFaults faults;
 
+    /** Null unless the topic has a watermark. */
+    private @Nullable OutputProgress progress;
+
     /**
      * Makes a sink.
      *
@@ -56,7 +60,7 @@ final class SinkStep extends GraphNode {
             @Nullable StreamPartitioner<@Nullable Object, @Nullable Object> partitioner,
             Output output,
             RecordFaults faults) {
-        super(name);
+        super(name, task.clocks().node(name));
         this.task = task;
         this.target = target;
         this.keys = keys;
@@ -64,6 +68,10 @@ final class SinkStep extends GraphNode {
         this.partitioner = partitioner;
         this.output = output;
         this.faults = faults;
+    }
+
+    void reportTo(OutputProgress tracked) {
+        progress = tracked;
     }
 
     @Override
@@ -141,6 +149,10 @@ final class SinkStep extends GraphNode {
             byte @Nullable [] key,
             byte @Nullable [] value,
             Record<@Nullable Object, @Nullable Object> record) {
+        task.noteOutput();
+        if (progress != null) {
+            progress.written(record.timestamp());
+        }
         Header[] headers = record.headers().toArray();
         HeldOutput held = task.heldOutput();
         if (held.isHolding()) {

@@ -1,11 +1,13 @@
 package io.streamwright.task;
 
+import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
+import io.streamwright.task.time.FutureTimestamps;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -26,6 +28,7 @@ final class SourceStep extends GraphNode implements InputSource {
     private final InputFormat values;
     private final TimestampExtractor extractor;
     private final boolean takesRecordTimestamp;
+    private final FutureTimestamps future;
 
     /**
      * Makes a source.
@@ -41,8 +44,10 @@ final class SourceStep extends GraphNode implements InputSource {
             InputFormat keys,
             InputFormat values,
             TimestampExtractor extractor,
-            boolean takesRecordTimestamp) {
-        super(name);
+            boolean takesRecordTimestamp,
+            FutureTimestamps future) {
+        super(name, task.clocks().node(name));
+        this.future = future;
         this.task = task;
         this.faults = faults;
         this.keys = keys;
@@ -73,10 +78,17 @@ final class SourceStep extends GraphNode implements InputSource {
                 ? record.timestamp()
                 : extractor.extract(consumerRecord(partition, record, key, value, headers), partitionTime);
         task.cursor().moveTo(null);
-        return timestamp < 0
-                ? null
-                : new InputRecord(
-                        record, new Record<@Nullable Object, @Nullable Object>(key, value, timestamp, headers));
+        if (timestamp < 0) {
+            return null;
+        }
+        Record<@Nullable Object, @Nullable Object> decoded =
+                new Record<@Nullable Object, @Nullable Object>(key, value, timestamp, headers);
+        StreamsException tooFarAhead = future.check(partition, record.offset(), timestamp);
+        if (tooFarAhead != null) {
+            faults.askProcessingHandler(task.faultContext(this), decoded, tooFarAhead);
+            return null;
+        }
+        return new InputRecord(record, decoded);
     }
 
     private static @Nullable Object deserialize(

@@ -33,6 +33,7 @@ public final class StandbyTask implements AutoCloseable {
         this.id = environment.taskId();
         this.context = new TaskContext(
                 environment,
+                settings.time(),
                 definition.subTopology(),
                 definition.globals(),
                 cursor -> TaskStores.open(new TaskStoresOptions(

@@ -6,6 +6,7 @@ import com.google.common.base.Throwables;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
+import io.streamwright.metrics.DropSite;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskStores;
@@ -21,6 +22,7 @@ import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.TransactionOutput;
+import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.TaskTransaction;
 import io.streamwright.transaction.TransactionEvent;
@@ -100,6 +102,7 @@ public final class Task {
             TaskSettings settings,
             TaskInput input,
             TransactionResources resources,
+            UpstreamMonitor upstream,
             Consumer<TransactionEvent> events,
             Function<String, IntSupplier> partitionCount) {
         this.id = environment.taskId();
@@ -108,6 +111,7 @@ public final class Task {
         this.owner = new Owner("task " + id);
         this.context = new TaskContext(
                 environment,
+                settings.time(),
                 definition.subTopology(),
                 definition.globals(),
                 cursor -> TaskStores.open(new TaskStoresOptions(
@@ -140,7 +144,7 @@ public final class Task {
                             environment.clock()),
                     input,
                     settings.maxBufferedRecords());
-            this.pipeline = new RecordPipeline(definition, settings, context, graph, faults, inputs);
+            this.pipeline = new RecordPipeline(definition, settings, context, graph, faults, inputs, upstream);
             this.transaction = new TaskTransaction(resources, context.stores(), pipeline, events);
         } catch (Throwable e) {
             context.stores().close();
@@ -432,6 +436,9 @@ public final class Task {
         if (transaction.isEndingBy(nowMs + MAX_BACKOFF_WHILE_CLOSING_MS)) {
             return transaction.step(nowMs);
         }
+        if (phase == TaskPhase.CLOSING && transaction.isIdle() && pipeline.hasInitWrites()) {
+            transaction.open(nowMs);
+        }
         if (phase == TaskPhase.CLOSING && transaction.isOpen()) {
             transaction.commit(nowMs);
         } else {
@@ -515,6 +522,11 @@ public final class Task {
         return context.stores().openIterators();
     }
 
+    /** Returns how many records each operator has dropped, by reason. */
+    public Map<DropSite, Long> drops() {
+        return context.drops().bySite();
+    }
+
     /** Returns a snapshot for other threads. */
     public TaskStatus status() {
         InputQueues queues = inputs.queues();
@@ -527,7 +539,12 @@ public final class Task {
                 transaction.counters(),
                 queues.consumedOffsets(),
                 processing ? context.stores().waiting(queues::slowest) : Optional.empty(),
-                isRunning() && transaction.isIdle() && queues.nonEmptyCount() == 0);
+                isRunning()
+                        && transaction.isIdle()
+                        && queues.nonEmptyCount() == 0
+                        && !pipeline.hasInitWrites()
+                        && pipeline.time().isSettled(),
+                pipeline.time().sampleVersion());
     }
 
     /** Returns the committed offset of each input partition. */
@@ -555,9 +572,9 @@ public final class Task {
         if (backoffEndMs > nowMs) {
             return backoffEndMs;
         }
-        long punctuationMs = phase == TaskPhase.RUNNING ? pipeline.untilPunctuationMs() : NEVER;
+        long timerMs = phase == TaskPhase.RUNNING ? pipeline.untilTimerMs() : NEVER;
         long stepMs = Math.max(nowMs, transaction.nextStepMs());
-        return punctuationMs != NEVER && mayProcess() ? Math.min(stepMs, nowMs + punctuationMs) : stepMs;
+        return timerMs != NEVER && mayProcess() ? Math.min(stepMs, nowMs + timerMs) : stepMs;
     }
 
     private record DeferredError(Throwable error, String where) {}

@@ -7,7 +7,12 @@ import io.streamwright.store.TaskStores;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.output.HeldOutput;
+import io.streamwright.task.time.FutureTimestamps;
+import io.streamwright.task.time.OperatorClocks;
+import io.streamwright.task.time.TimeSettings;
+import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopicRef;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +29,9 @@ final class TaskContext {
     private final TaskEnvironment environment;
     private final Cursor cursor = new Cursor();
     private final TaskStores stores;
+    private final OperatorClocks clocks;
+    private final Drops drops;
+    private final long maxAheadMs;
     private final SubTopology program;
     private final HeldOutput heldOutput = new HeldOutput();
     private final TaskTime time = new TaskTime();
@@ -31,7 +39,7 @@ final class TaskContext {
     private final TaskDefinition.GlobalStores globals;
     private final Map<String, Optional<StateStore>> readGlobals = new HashMap<>();
     private boolean commitRequested;
-    private long dropped;
+    private boolean hasOutput;
     private long cachedUpdates;
     private @Nullable TransactionId transactionId;
 
@@ -45,11 +53,15 @@ final class TaskContext {
      */
     TaskContext(
             TaskEnvironment environment,
+            TimeSettings timeSettings,
             SubTopology program,
             TaskDefinition.GlobalStores globals,
             Function<Cursor, TaskStores> openStores) {
         this.environment = environment;
         this.program = program;
+        this.clocks = new OperatorClocks(program);
+        this.drops = new Drops(timeSettings.lateRecordsTopic(), environment::monotonicMs);
+        this.maxAheadMs = timeSettings.maxAheadMs();
         this.globals = globals;
         this.stores = openStores.apply(cursor);
     }
@@ -104,13 +116,33 @@ final class TaskContext {
         commitRequested = true;
     }
 
-    void countDropped() {
-        dropped++;
+    OperatorClocks clocks() {
+        return clocks;
+    }
+
+    /** Global stores have no stream time, and repartitioned records were checked at their source. */
+    FutureTimestamps futureTimestamps(SourceNode source) {
+        boolean exempt = environment.taskId().equals(TaskEnvironment.GLOBAL)
+                || source.topics().stream().anyMatch(TopicRef::internal);
+        return new FutureTimestamps(exempt ? Long.MAX_VALUE : maxAheadMs, environment.clock());
+    }
+
+    void noteOutput() {
+        hasOutput = true;
+    }
+
+    /** Returns whether the open transaction has output or store writes. */
+    boolean hasWrites() {
+        return hasOutput || stores.uncommittedBytes() > 0;
+    }
+
+    Drops drops() {
+        return drops;
     }
 
     /** Returns how many records operators left aside, aborted ones included. */
     long dropped() {
-        return dropped;
+        return drops.total();
     }
 
     /** Returns the context of the current record, for an exception handler. */
@@ -136,6 +168,7 @@ final class TaskContext {
      * @param startOffsets by input partition, the first offset that is not committed
      */
     void transactionBeginsAt(Map<TopicPartition, Long> startOffsets) {
+        hasOutput = false;
         transactionId = new TransactionId(environment.taskId(), startOffsets);
     }
 

@@ -2,6 +2,7 @@ package io.streamwright.task;
 
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.task.fault.RecordHandlers;
+import io.streamwright.task.time.TimeSettings;
 
 /**
  * A task's limits, and what is done where a program leaves it open. Immutable.
@@ -15,6 +16,7 @@ import io.streamwright.task.fault.RecordHandlers;
  * @param stateMemoryMaxBytes the process's budget for committed state on the heap
  * @param defaultExtractor for sources that name no timestamp extractor
  * @param handlers decide about single records that fail
+ * @param time the settings about event time
  */
 public record TaskSettings(
         long commitIntervalMs,
@@ -25,7 +27,8 @@ public record TaskSettings(
         int maxBufferedRecords,
         long stateMemoryMaxBytes,
         TimestampExtractor defaultExtractor,
-        RecordHandlers handlers) {
+        RecordHandlers handlers,
+        TimeSettings time) {
 
     /** Returns the limits of one of several tasks that share what is given for the application. */
     public TaskSettings sharedBy(int tasks) {
@@ -39,6 +42,7 @@ public record TaskSettings(
                 maxBufferedRecords,
                 stateMemoryMaxBytes,
                 defaultExtractor,
-                handlers);
+                handlers,
+                time);
     }
 }

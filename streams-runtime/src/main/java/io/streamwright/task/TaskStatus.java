@@ -19,6 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param consumed by input partition, the offset before which everything is processed
  * @param waiting what waits for event time; empty if nothing does
  * @param settled whether everything done is committed and nothing fetched waits
+ * @param sampleVersion the version of the upstream progress that it knows; {@link Long#MAX_VALUE} if it needs none
  */
 public record TaskStatus(
         String state,
@@ -28,7 +29,8 @@ public record TaskStatus(
         TransactionCounters transactions,
         Map<TopicPartition, Long> consumed,
         Optional<WaitingWindows> waiting,
-        boolean settled) {
+        boolean settled,
+        long sampleVersion) {
     public TaskStatus {
         consumed = Map.copyOf(consumed);
     }

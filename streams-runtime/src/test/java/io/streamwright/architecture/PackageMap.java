@@ -40,15 +40,16 @@ final class PackageMap {
             store         : PUBLIC topology loop metrics log
             store.rocksdb : PUBLIC topology loop lock metrics log store
             transaction   : PUBLIC topology loop metrics log store
-            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault
+            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time
             task.input    : PUBLIC loop log
+            task.time     : PUBLIC topology loop log assign task.input
             task.output   : PUBLIC log transaction
             task.fault    : PUBLIC loop log transaction task.input task.output
             assign        : PUBLIC topology loop metrics log
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
-            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect
+            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time
             reset         : . errors loop log runtime
-            testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime
+            testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             examples      : PUBLIC log runtime reset testing
             """;
 

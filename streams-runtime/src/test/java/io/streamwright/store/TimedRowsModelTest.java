@@ -132,7 +132,7 @@ final class TimedRowsModelTest {
 
         List<String> keysNotAfter(long timeMs) {
             RowsByTime<String> rows = TaskSetup.store(stores, STORE);
-            return rows.keysNotAfter(timeMs);
+            return rows.keysNotAfter(timeMs, Integer.MAX_VALUE);
         }
 
         List<String> expected(long timeMs) {

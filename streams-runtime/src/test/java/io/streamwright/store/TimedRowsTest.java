@@ -56,7 +56,7 @@ final class TimedRowsTest {
     void askingWhenNothingIsOver_costsOneLook_howeverOften() {
         TimedRows rows = filled();
         for (int look = 0; look < 1_000; look++) {
-            assertThat(rows.keysNotAfter(-1)).isEmpty();
+            assertThat(rows.keysNotAfter(-1, Integer.MAX_VALUE)).isEmpty();
         }
         assertThat(storage.operations).isLessThan(10);
     }
@@ -65,10 +65,10 @@ final class TimedRowsTest {
     void deletingWhatIsOver_costsInProportionToIt() {
         TimedRows rows = filled();
         for (int now = 0; now < OVER; now++) {
-            for (Bytes over : rows.keysNotAfter(now)) {
+            for (Bytes over : rows.keysNotAfter(now, Integer.MAX_VALUE)) {
                 rows.put(over, null);
             }
-            assertThat(rows.keysNotAfter(now)).isEmpty();
+            assertThat(rows.keysNotAfter(now, Integer.MAX_VALUE)).isEmpty();
         }
         assertThat(storage.operations).isLessThan(10 * OVER);
     }
@@ -76,11 +76,11 @@ final class TimedRowsTest {
     @Test
     void rowsThatAreUpdatedAllTheTime_costNothing() {
         TimedRows rows = filled();
-        rows.keysNotAfter(-1);
+        rows.keysNotAfter(-1, Integer.MAX_VALUE);
         storage.operations = 0;
         for (int number = 0; number < 1_000; number++) {
             rows.put(key(number), row(ROWS + number));
-            assertThat(rows.keysNotAfter(number - 1)).isEmpty();
+            assertThat(rows.keysNotAfter(number - 1, Integer.MAX_VALUE)).isEmpty();
         }
         // each update reads the row it replaces; looks pass the deleted entries once
         assertThat(storage.operations).isLessThan(10 * 1_000);
@@ -104,8 +104,9 @@ final class TimedRowsTest {
         // when
         TimedRows rows = open();
         // then
-        assertThat(rows.keysNotAfter(3)).containsExactly(key(ROWS - 1), key(ROWS - 2), key(ROWS - 3));
-        assertThat(rows.keysNotAfter(Long.MAX_VALUE)).hasSize(ROWS);
+        assertThat(rows.keysNotAfter(3, Integer.MAX_VALUE))
+                .containsExactly(key(ROWS - 1), key(ROWS - 2), key(ROWS - 3));
+        assertThat(rows.keysNotAfter(Long.MAX_VALUE, Integer.MAX_VALUE)).hasSize(ROWS);
     }
 
     /** Counts reads and steps. Owner: the test. */

@@ -7,6 +7,7 @@ import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.Record;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class PunctuationsTest {
@@ -17,7 +18,7 @@ class PunctuationsTest {
     /** Case C089, wall clock: advance 10, 47, 3, 7, 3. */
     @Test
     void wallClockAfterAGap_runsOnceAndKeepsTheGrid() {
-        punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, 10, ran::add);
+        punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, OptionalLong.empty(), 10, ran::add);
 
         for (long now : new long[] {10, 57, 60, 67, 70}) {
             wallClock(now);
@@ -29,7 +30,7 @@ class PunctuationsTest {
     /** Case C089, stream time: records at 3, 12, 14, 55, 57, 60. */
     @Test
     void streamTimeAfterAGap_runsOnceAndKeepsTheGrid() {
-        punctuations.schedule(node, PunctuationType.STREAM_TIME, 0, 10, ran::add);
+        punctuations.schedule(node, PunctuationType.STREAM_TIME, 0, OptionalLong.empty(), 10, ran::add);
 
         for (long time : new long[] {3, 12, 14, 55, 57, 60}) {
             if (punctuations.isStreamTimeDue(time)) {
@@ -43,7 +44,8 @@ class PunctuationsTest {
 
     @Test
     void cancelledPunctuation_runsNoMore() {
-        Cancellable cancellable = punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, 10, ran::add);
+        Cancellable cancellable =
+                punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, OptionalLong.empty(), 10, ran::add);
         wallClock(10);
 
         cancellable.cancel();
@@ -56,7 +58,7 @@ class PunctuationsTest {
     @Test
     void scheduleMadeAnewAfterARewind_goesOnWhereTheCommittedOneStood() {
         // given a schedule that is due next at 60, committed, and then run at 60
-        punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, 10, ran::add);
+        punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, OptionalLong.empty(), 10, ran::add);
         wallClock(57);
         punctuations.seal();
         punctuations.commit();
@@ -64,7 +66,7 @@ class PunctuationsTest {
         ran.clear();
         // when the processor is made anew at 65 and schedules again
         punctuations.cancelAll(node);
-        punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 75, 10, ran::add);
+        punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 75, OptionalLong.empty(), 10, ran::add);
         // then what was not committed runs again
         wallClock(65);
         assertThat(ran).containsExactly(65L);
@@ -77,9 +79,11 @@ class PunctuationsTest {
                 node,
                 PunctuationType.WALL_CLOCK_TIME,
                 10,
+                OptionalLong.empty(),
                 10,
                 now -> second.get(0).cancel());
-        second.add(punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, 10, ran::add));
+        second.add(
+                punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, OptionalLong.empty(), 10, ran::add));
 
         wallClock(10);
 
@@ -95,7 +99,7 @@ class PunctuationsTest {
 
     private static final class Nothing extends GraphNode {
         Nothing(String name) {
-            super(name);
+            super(name, null);
         }
 
         @Override

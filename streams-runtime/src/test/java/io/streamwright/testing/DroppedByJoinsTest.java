@@ -134,7 +134,9 @@ final class DroppedByJoinsTest {
         context.setRecordMetadata("in", 3, 17);
         DroppedRecords.report(logger, context, "it has no key");
         assertThat(logger.lines)
-                .containsExactly("WARN task=0_0 record dropped: it has no key; topic=in partition=3 offset=17");
+                .containsExactly("WARN task=0_0 record dropped: it has no key; topic=in partition=3 offset=17;"
+                        + " 1 so far at this operator, not all of them logged;"
+                        + " filter such records out or complete them upstream");
     }
 
     /** Owner: the test. */

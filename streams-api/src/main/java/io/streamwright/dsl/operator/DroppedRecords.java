@@ -1,33 +1,43 @@
 package io.streamwright.dsl.operator;
 
 import io.streamwright.processor.api.ProcessingContext;
-import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.topology.DropReason;
 import io.streamwright.topology.OperatorNotes;
-import java.util.Optional;
 import org.slf4j.Logger;
 
-/** Says which record an operator left aside. Thread-safe: holds nothing. */
+/** Counts the records that operators drop, and warns about them at the rate that the task allows. */
 public final class DroppedRecords {
-
     private DroppedRecords() {}
 
-    /** Counts the record at work as dropped, and warns with the reason. */
-    public static void report(Logger logger, ProcessingContext context, String reason) {
-        if (context instanceof OperatorNotes notes) {
-            notes.countDropped();
-        }
-        Optional<RecordMetadata> origin = context.recordMetadata();
-        if (origin.isPresent()) {
-            RecordMetadata record = origin.get();
+    /** Drops the current record because it lacks a key or value. */
+    public static void report(Logger logger, ProcessingContext context, String detail) {
+        drop(logger, context, DropReason.INCOMPLETE, detail);
+    }
+
+    /** Drops the current record because it is too old. */
+    public static void late(Logger logger, ProcessingContext context, String detail) {
+        drop(logger, context, DropReason.LATE, detail);
+    }
+
+    /** Drops the current update because its row has a newer one. */
+    public static void superseded(Logger logger, ProcessingContext context, String detail) {
+        drop(logger, context, DropReason.SUPERSEDED, detail);
+    }
+
+    private static void drop(Logger logger, ProcessingContext context, DropReason reason, String detail) {
+        long count = context instanceof OperatorNotes notes ? notes.dropped(reason, detail) : 1;
+        if (count > 0) {
+            String origin = context.recordMetadata()
+                    .map(record -> "topic=" + record.topic() + " partition=" + record.partition() + " offset="
+                            + record.offset())
+                    .orElse("it has no input record");
             logger.warn(
-                    "task={} record dropped: {}; topic={} partition={} offset={}",
+                    "task={} record dropped: {}; {}; {} so far at this operator, not all of them logged; {}",
                     context.taskId(),
-                    reason,
-                    record.topic(),
-                    record.partition(),
-                    record.offset());
-        } else {
-            logger.warn("task={} record dropped: {}; it was made by the program", context.taskId(), reason);
+                    detail,
+                    origin,
+                    count,
+                    reason.remedy());
         }
     }
 }

@@ -32,9 +32,9 @@ final class RowLife<K> {
         return isOver(timestamp, context, timeToLiveMs);
     }
 
-    /** Returns the keys of all rows that are over, in the order of time. */
-    List<K> over() {
-        return rows.keysNotAfter(context.currentStreamTimeMs() - timeToLiveMs);
+    /** Returns the keys of the first expired rows, in the order of time. */
+    List<K> over(int maxKeys) {
+        return rows.keysNotAfter(context.currentStreamTimeMs() - timeToLiveMs, maxKeys);
     }
 
     /** Returns when the life of a row of a time ends. */

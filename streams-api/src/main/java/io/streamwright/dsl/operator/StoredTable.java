@@ -8,10 +8,13 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
+import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.RowsByTime;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class StoredTable<K, V> {
     private static final Logger logger = LoggerFactory.getLogger(StoredTable.class);
     private static final Duration EACH_STEP_OF_TIME = Duration.ofMillis(1);
+    private static final int EXPIRY_BATCH = 4_096;
 
     private final ProcessorContext<K, Change<V>> context;
     private final StateStore store;
@@ -35,6 +39,9 @@ public final class StoredTable<K, V> {
     private final TableUpdates<K, V> updates;
     /** Null if rows stay until they are deleted. */
     private final @Nullable RowLife<K> life;
+
+    /** Paces the deletions. Expiry itself follows the task's stream time. */
+    private @Nullable OperatorClock clock;
 
     private StoredTable(
             ProcessorContext<K, Change<V>> context,
@@ -62,6 +69,7 @@ public final class StoredTable<K, V> {
         RowLife<K> life =
                 new RowLife<>(context, byTime(store), role.timeToLiveMs().getAsLong());
         StoredTable<K, V> table = new StoredTable<>(context, store, updates, life);
+        table.clock = Clocks.open(context, store.name(), OperatorClock.NONE, timeMs -> timeMs, table::deleteWhatIsOver);
         context.schedule(EACH_STEP_OF_TIME, PunctuationType.STREAM_TIME, time -> table.deleteWhatIsOver());
         return table;
     }
@@ -130,13 +138,13 @@ public final class StoredTable<K, V> {
 
     /** Returns the current row of a key. */
     StoredRow<K, V> row(K key) {
-        deleteWhatIsOver();
+        expireBeforeUse(key);
         return rows.row(key);
     }
 
     /** Sets or deletes the row of a record's key at the record's time, and forwards the update. */
     public void update(Record<K, ?> cause, @Nullable V value) {
-        deleteWhatIsOver();
+        expireBeforeUse(cause.key());
         update(cause, value, cause.timestamp(), updates.usesOldValue() ? rows.row(cause.key()) : null);
     }
 
@@ -150,12 +158,12 @@ public final class StoredTable<K, V> {
      */
     void update(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before) {
         if (life != null && value != null && life.isOver(timestamp)) {
-            DroppedRecords.report(logger, context, life.lateness(store.name(), timestamp));
+            DroppedRecords.late(logger, context, life.lateness(store.name(), timestamp));
             return;
         }
         RowUpdate<K, V> update = RowUpdate.write(rows, cause.key(), value, timestamp, before);
         if (update.after().validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_NOT_PUT) {
-            DroppedRecords.report(
+            DroppedRecords.late(
                     logger,
                     context,
                     "timestamp " + timestamp + " is older than the history retention of versioned store "
@@ -165,17 +173,34 @@ public final class StoredTable<K, V> {
         }
     }
 
-    private void deleteWhatIsOver() {
-        if (life == null) {
-            return;
+    private void expireBeforeUse(K key) {
+        if (life != null && !deleteWhatIsOver()) {
+            expire(key, life);
         }
-        for (K key : life.over()) {
-            StoredRow<K, V> before = rows.row(key);
-            ValueAndTimestamp<V> row = before.read();
-            if (row != null) {
-                long endMs = life.endOf(row.timestamp());
-                update(new Record<K, @Nullable Object>(key, null, endMs), null, endMs, before);
+    }
+
+    /** Returns false if expired rows are left for the next transaction. */
+    private boolean deleteWhatIsOver() {
+        RowLife<K> expiry = Objects.requireNonNull(life);
+        List<K> keys;
+        do {
+            keys = expiry.over(EXPIRY_BATCH);
+            for (K key : keys) {
+                if (!Objects.requireNonNull(clock).mayEmit()) {
+                    return false;
+                }
+                expire(key, expiry);
             }
+        } while (keys.size() == EXPIRY_BATCH);
+        return true;
+    }
+
+    private void expire(K key, RowLife<K> expiry) {
+        StoredRow<K, V> before = rows.row(key);
+        ValueAndTimestamp<V> row = before.read();
+        if (row != null && expiry.isOver(row.timestamp())) {
+            long endMs = expiry.endOf(row.timestamp());
+            update(new Record<K, @Nullable Object>(key, null, endMs), null, endMs, before);
         }
     }
 

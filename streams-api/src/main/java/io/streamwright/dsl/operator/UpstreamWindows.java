@@ -40,4 +40,14 @@ public record UpstreamWindows(
         }
         return endMs;
     }
+
+    /** Returns a lower bound for the timestamps of windows that end after a time; -1 if there is none. */
+    public long firstEndingAfter(long timeMs) {
+        return hasOtherInput
+                ? -1
+                : aggregations.stream()
+                        .mapToLong(table -> table.closing().firstEndingAfter().applyAsLong(timeMs))
+                        .min()
+                        .orElse(-1);
+    }
 }

@@ -3,7 +3,6 @@ package io.streamwright.dsl.operator;
 import io.streamwright.kstream.Window;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.topology.OperatorNotes;
-import io.streamwright.topology.StreamTimeKeeper;
 
 /**
  * A windowed aggregation as downstream operators of its task see it.
@@ -14,9 +13,7 @@ import io.streamwright.topology.StreamTimeKeeper;
 public record WindowedTable(String store, WindowClosing closing) {
     /** Returns the time at or before which the closed windows end; negative if none has closed. */
     public long closedEndMs(ProcessingContext context) {
-        return RowsOf.upstream(context, store) instanceof StreamTimeKeeper keeper
-                ? keeper.streamTimeMs() - closing.delayMs()
-                : -1;
+        return context instanceof OperatorNotes notes ? notes.timeMs(store) - closing.delayMs() : -1;
     }
 
     /** Returns whether an aggregation that emits on close has reached a window. */

@@ -12,6 +12,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.HeldOutput;
+import io.streamwright.task.output.NoOutput;
 import io.streamwright.task.output.Output;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
@@ -358,6 +359,16 @@ public final class RecordFaults {
                     at.describe(),
                     error.toString());
         }
+    }
+
+    /** Returns false while a store is fed outside of a transaction. */
+    public boolean writesDeadLetters() {
+        return !(output instanceof NoOutput);
+    }
+
+    /** Writes the dead letter of a late record into the transaction. Fails the task if it is refused. */
+    public void writeLate(FaultContext at, ProducerRecord<byte[], byte[]> letter) {
+        write(FaultKind.PROCESSING, at, new StreamsException("the record is late, see late.records.topic"), letter);
     }
 
     /** A dead letter is never lost: if it cannot be written, the record may not be dropped. */

@@ -10,14 +10,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Event time as it travels in the metadata of a committed offset, in the format that Kafka Streams writes and reads there: base64 of a
- * version byte, the partition's time, and by store up to when windows have closed (a count, then for each the length of its name, the name
- * and the time; nothing if there are none). Immutable.
+ * Event time in the metadata of a committed offset.
  *
- * @param partitionTime the partition's highest timestamp, in milliseconds since the epoch; {@link #UNKNOWN} if there is none
- * @param closings those of the whole task, by store
+ * <p>The format is that of Kafka Streams: base64 of a version byte, the partition time, and optionally a count of
+ * closings, each with the length of its name, the name and the time. {@link SavedTimes} follow. Kafka Streams and older
+ * versions ignore those and do not write them back, so they never go stale.
+ *
+ * @param partitionTime the partition's highest timestamp; {@link #UNKNOWN} if there is none
+ * @param closings by store, the time up to which final results were emitted
+ * @param saved must not be changed afterwards
  */
-public record CommittedTime(long partitionTime, Map<String, Long> closings) {
+public record CommittedTime(long partitionTime, Map<String, Long> closings, SavedTimes saved) {
     private static final Logger LOG = LoggerFactory.getLogger(CommittedTime.class);
     private static final byte FIRST_VERSION = 1;
     private static final byte VERSION = 2;
@@ -33,19 +36,25 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings) {
         closings = Map.copyOf(closings);
     }
 
+    public CommittedTime(long partitionTime, Map<String, Long> closings) {
+        this(partitionTime, closings, new SavedTimes());
+    }
+
     /** Returns the metadata. */
     public String encode() {
-        int size = closings.keySet().stream()
-                .mapToInt(store -> CLOSING_BYTES + store.getBytes(StandardCharsets.UTF_8).length)
-                .sum();
+        int size = saved.sizeBytes()
+                + closings.keySet().stream()
+                        .mapToInt(store -> CLOSING_BYTES + store.getBytes(StandardCharsets.UTF_8).length)
+                        .sum();
         ByteBuffer bytes = ByteBuffer.allocate(1 + Long.BYTES + (size == 0 ? 0 : Integer.BYTES + size));
         bytes.put(VERSION).putLong(partitionTime);
-        if (!closings.isEmpty()) {
+        if (size > 0) {
             bytes.putInt(closings.size());
             closings.forEach((store, closeMs) -> {
                 byte[] name = store.getBytes(StandardCharsets.UTF_8);
                 bytes.putInt(name.length).put(name).putLong(closeMs);
             });
+            saved.writeTo(bytes);
         }
         return Base64.getEncoder().encodeToString(bytes.array());
     }
@@ -60,7 +69,8 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings) {
             byte version = bytes.get();
             if (version == FIRST_VERSION || version == VERSION) {
                 long partitionTime = bytes.getLong();
-                return new CommittedTime(partitionTime, version == VERSION ? closings(bytes) : Map.of());
+                return new CommittedTime(
+                        partitionTime, version == VERSION ? closings(bytes) : Map.of(), SavedTimes.readFrom(bytes));
             }
             LOG.warn("offset metadata of unknown version={}: partition time starts anew", version);
         } catch (IllegalArgumentException | BufferUnderflowException e) {

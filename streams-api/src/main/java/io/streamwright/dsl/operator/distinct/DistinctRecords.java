@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.distinct;
 
+import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.kstream.KeyValueMapper;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -9,6 +10,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.WindowStoreIterator;
+import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.StreamTimeKeeper;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ public final class DistinctRecords<K extends @Nullable Object, V extends @Nullab
     private final Distinctness distinctness;
     private final KeyValueMapper<? super K, ? super V, ? extends @Nullable I> identities;
     private @Nullable TimestampedWindowStore<I, byte[]> passed;
+    private @Nullable OperatorClock clock;
 
     private DistinctRecords(
             String storeName,
@@ -64,6 +67,7 @@ public final class DistinctRecords<K extends @Nullable Object, V extends @Nullab
     public void init(ProcessorContext<K, V> context) {
         super.init(context);
         passed = context.getStateStore(storeName);
+        clock = Clocks.open(context, storeName, ((StreamTimeKeeper) passed).streamTimeMs(), timeMs -> timeMs, () -> {});
     }
 
     @Override
@@ -75,22 +79,20 @@ public final class DistinctRecords<K extends @Nullable Object, V extends @Nullab
             return;
         }
         long timestamp = record.timestamp();
-        if (timestamp < newestMs(store) - distinctness.latenessMs()) {
-            DroppedRecords.report(
+        OperatorClock time = Objects.requireNonNull(clock);
+        if (timestamp < time.timeMs() - distinctness.latenessMs()) {
+            DroppedRecords.late(
                     logger,
                     context(),
-                    "it is too late to be told from a duplicate: timestamp=" + timestamp + " newest=" + newestMs(store)
+                    "it is too late to be told from a duplicate: timestamp=" + timestamp + " newest=" + time.timeMs()
                             + " lateness=" + distinctness.latenessMs());
             return;
         }
         if (!wasPassedNear(store, identity, timestamp)) {
             store.put(identity, ValueAndTimestamp.make(NOTHING, timestamp), timestamp);
+            time.observe(timestamp);
             context().forward(record);
         }
-    }
-
-    private static long newestMs(TimestampedWindowStore<?, ?> store) {
-        return ((StreamTimeKeeper) store).streamTimeMs();
     }
 
     private boolean wasPassedNear(TimestampedWindowStore<I, byte[]> store, I identity, long timestamp) {

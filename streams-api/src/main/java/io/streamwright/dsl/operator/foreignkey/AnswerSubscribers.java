@@ -60,7 +60,7 @@ public final class AnswerSubscribers<K, KO, VO> extends ContextualProcessor<KO, 
     public void process(Record<KO, Change<VO>> update) {
         Change<VO> change = update.value();
         if (!change.latest()) {
-            DroppedRecords.report(logger, context(), "a join of tables takes the newest versions of rows only");
+            DroppedRecords.superseded(logger, context(), "a join of tables takes the newest versions of rows only");
             return;
         }
         if (change.newValue() == null && change.oldValue() == null) {

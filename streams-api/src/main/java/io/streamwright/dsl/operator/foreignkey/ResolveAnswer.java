@@ -10,6 +10,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.DropReason;
 import io.streamwright.topology.OperatorNotes;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -175,7 +176,7 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
         // No warning: this is routine for a row that changes quickly, and no result is lost.
         logger.debug("task={} stale foreign-key response dropped", context().taskId());
         if (context() instanceof OperatorNotes notes) {
-            notes.countDropped();
+            notes.dropped(DropReason.SUPERSEDED, "a response for an older value of the row");
         }
         Bytes key = asking().keyBytes(record.headers(), record.key());
         boolean isReplaced = renewals.containsKey(key)

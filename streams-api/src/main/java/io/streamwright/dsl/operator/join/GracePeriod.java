@@ -1,8 +1,10 @@
 package io.streamwright.dsl.operator.join;
 
+import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.RecordBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,19 +18,25 @@ import org.jspecify.annotations.Nullable;
  */
 public record GracePeriod(String store, long graceMs) {
 
-    /** Opens the buffer of a task. */
-    <K extends @Nullable Object, V> Waiting<K, V> open(ProcessorContext<?, ?> context) {
-        return new Waiting<>(context.getStateStore(store), graceMs);
+    /** Opens the buffer of a task. The listener is called when records may have become due without a new one. */
+    <K extends @Nullable Object, V> Waiting<K, V> open(ProcessorContext<?, ?> context, Runnable listener) {
+        RecordBuffer<K, V> buffer = context.getStateStore(store);
+        return new Waiting<>(
+                buffer,
+                Clocks.open(context, store, buffer.streamTimeMs(), timeMs -> timeMs - graceMs, listener),
+                graceMs);
     }
 
     /** The records that wait in a task. Owner: its worker. */
     static final class Waiting<K extends @Nullable Object, V> {
         private final RecordBuffer<K, V> buffer;
+        private final OperatorClock clock;
         private final long graceMs;
         /** No record waits that is earlier. */
         private long firstMs;
 
-        private Waiting(RecordBuffer<K, V> buffer, long graceMs) {
+        private Waiting(RecordBuffer<K, V> buffer, OperatorClock clock, long graceMs) {
+            this.clock = clock;
             this.buffer = buffer;
             this.graceMs = graceMs;
         }
@@ -38,12 +46,18 @@ public record GracePeriod(String store, long graceMs) {
             return timestampMs < dueMs();
         }
 
+        /** Accounts for a joined record, and returns whether the transaction takes another. */
+        boolean mayContinue() {
+            return clock.mayEmit();
+        }
+
         private long dueMs() {
-            return buffer.streamTimeMs() - graceMs;
+            return clock.timeMs() - graceMs;
         }
 
         void add(Record<K, V> record, Optional<RecordMetadata> origin) {
             buffer.put(record, origin);
+            clock.observe(record.timestamp());
         }
 
         /** Removes the earliest record whose time is over; null if there is none. */
@@ -53,9 +67,7 @@ public record GracePeriod(String store, long graceMs) {
                 return null;
             }
             RecordBuffer.Waited<K, V> earliest = buffer.take(firstMs, dueMs);
-            if (earliest == null) {
-                firstMs = dueMs;
-            }
+            firstMs = earliest == null ? dueMs : earliest.record().timestamp();
             return earliest;
         }
     }

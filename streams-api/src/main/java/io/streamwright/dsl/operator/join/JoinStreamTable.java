@@ -82,7 +82,7 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
         super.init(context);
         rows = table.open(context, TableLookup.Moment.NEWEST);
         retention.update(context);
-        waiting = grace.isEmpty() ? null : grace.get().open(context);
+        waiting = grace.isEmpty() ? null : grace.get().open(context, this::joinDue);
     }
 
     @Override
@@ -103,7 +103,12 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
             return;
         }
         waits.add(complete, context().recordMetadata());
-        for (Waited<K, V> due = waits.next(); due != null; due = waits.next()) {
+        joinDue();
+    }
+
+    private void joinDue() {
+        GracePeriod.Waiting<K, V> waits = Objects.requireNonNull(waiting);
+        for (Waited<K, V> due = waits.next(); due != null; due = waits.mayContinue() ? waits.next() : null) {
             join(due.record(), due.origin());
         }
     }

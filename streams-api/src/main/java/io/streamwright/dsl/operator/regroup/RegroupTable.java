@@ -47,7 +47,7 @@ public final class RegroupTable<K, V, KOut, VOut> extends ContextualProcessor<K,
             throw new StreamsException("a row without a key cannot be grouped: a table operator upstream forwarded it");
         }
         if (!record.value().latest()) {
-            DroppedRecords.report(logger, context(), "a grouping of rows takes their newest versions only");
+            DroppedRecords.superseded(logger, context(), "a grouping of rows takes their newest versions only");
             return;
         }
         KeyValue<KOut, VOut> joined = selected(record.key(), record.value().newValue());

@@ -1,13 +1,16 @@
 package io.streamwright.dsl.operator.streamjoin;
 
 import io.streamwright.KeyValue;
+import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
+import io.streamwright.dsl.operator.RowsOf;
 import io.streamwright.dsl.operator.window.StreamTime;
 import io.streamwright.kstream.ValueJoinerWithKey;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.WindowStoreIterator;
+import io.streamwright.topology.OperatorClock;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,9 +63,26 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
     public void init(ProcessorContext<@Nullable K, VOut> context) {
         super.init(context);
         PendingStore<K, V1, V2> pending = work.pending();
-        opened = new Opened<>(
-                KeptRecords.in(context, work.store(side.opposite())),
-                pending == null ? null : PendingRecords.open(context, pending, reach));
+        KeptRecords<K, VOther> others = KeptRecords.in(context, work.store(side.opposite()));
+        if (pending == null) {
+            opened = new Opened<>(others, null);
+            return;
+        }
+        long observedMs =
+                Math.max(StreamTime.in(others.store()), StreamTime.in(RowsOf.upstream(context, work.store(side))));
+        OperatorClock clock = Clocks.open(
+                context,
+                pending.name(),
+                observedMs,
+                timeMs -> Math.min(reach.firstOpenMs(JoinSide.LEFT, timeMs), reach.firstOpenMs(JoinSide.RIGHT, timeMs)),
+                this::emitUnmatched);
+        opened = new Opened<>(others, PendingRecords.open(context, pending, reach, clock));
+    }
+
+    private void emitUnmatched() {
+        if (opened != null && opened.pending != null) {
+            opened.pending.takeClosed(this::passUnmatched);
+        }
     }
 
     @Override
@@ -78,15 +98,18 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
             return;
         }
         Opened<K, V1, V2, VOther> stores = Objects.requireNonNull(opened, "stores of a join");
-        long streamTimeMs = Math.max(record.value().streamTimeMs(), StreamTime.in(stores.others.store()));
+
         if (stores.pending != null) {
-            stores.pending.takeClosed(streamTimeMs, this::passUnmatched);
+            stores.pending.clock().observe(record.value().streamTimeMs());
+            emitUnmatched();
         }
         boolean isMatched = passMatches(record, key, value, stores);
         if (isMatched || !reach.keeps(side)) {
             return;
         }
-        if (stores.pending != null && reach.closeMs(side, record.timestamp()) >= streamTimeMs) {
+        if (stores.pending != null
+                && reach.closeMs(side, record.timestamp())
+                        >= stores.pending.clock().timeMs()) {
             stores.pending.add(side, key, value, record.timestamp());
         } else {
             context().forward(record.withValue(joiner.apply(key, value, null)));

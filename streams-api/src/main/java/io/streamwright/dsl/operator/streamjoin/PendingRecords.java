@@ -5,6 +5,7 @@ import io.streamwright.dsl.operator.streamjoin.EarliestCloses.EarliestClose;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.topology.OperatorClock;
 import java.util.Objects;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
@@ -29,30 +30,42 @@ final class PendingRecords<K, V1, V2> {
     private final KeyValueStore<Bytes, byte[]> store;
     private final EarliestClose earliestClose;
     private final JoinReach reach;
+    private final OperatorClock clock;
     private final String serdeTopic;
     private final Serdes<K, V1, V2> serdes;
+
+    /** Where a paused emission continues, which saves scanning over its deletions. It holds for one stream time. */
+    private @Nullable Bytes pausedAt;
+
+    private long pausedTimeMs;
 
     private PendingRecords(
             KeyValueStore<Bytes, byte[]> store,
             EarliestClose earliestClose,
             JoinReach reach,
+            OperatorClock clock,
             String serdeTopic,
             Serdes<K, V1, V2> serdes) {
         this.store = store;
         this.earliestClose = earliestClose;
         this.reach = reach;
+        this.clock = clock;
         this.serdeTopic = serdeTopic;
         this.serdes = serdes;
     }
 
     /** Opens what waits in the store of a task. */
     static <K, V1, V2> PendingRecords<K, V1, V2> open(
-            ProcessorContext<?, ?> context, PendingStore<K, V1, V2> described, JoinReach reach) {
+            ProcessorContext<?, ?> context, PendingStore<K, V1, V2> described, JoinReach reach, OperatorClock clock) {
         KeyValueStore<Bytes, byte[]> store = context.getStateStore(described.name());
         EarliestClose earliestClose = described.closes().of(store);
         earliestClose.forget(); // the processor is new: perhaps an abort took back what was known
         String serdeTopic = context.applicationId() + "-" + described.name() + "-changelog";
-        return new PendingRecords<>(store, earliestClose, reach, serdeTopic, Serdes.of(context, described));
+        return new PendingRecords<>(store, earliestClose, reach, clock, serdeTopic, Serdes.of(context, described));
+    }
+
+    OperatorClock clock() {
+        return clock;
     }
 
     /** Lets a record wait. */
@@ -80,7 +93,8 @@ final class PendingRecords<K, V1, V2> {
     }
 
     /** Takes out the records whose windows have closed: by timestamp, those of the other stream first. */
-    void takeClosed(long streamTimeMs, Receiver<K, V1, V2> receiver) {
+    void takeClosed(Receiver<K, V1, V2> receiver) {
+        long streamTimeMs = clock.timeMs();
         if (!earliestClose.isBefore(streamTimeMs)) {
             return;
         }
@@ -94,11 +108,17 @@ final class PendingRecords<K, V1, V2> {
                 toMs = Math.max(toMs, reach.firstOpenMs(side, streamTimeMs));
             }
         }
-        try (KeyValueIterator<Bytes, byte[]> entries = store.range(PendingKey.bound(fromMs), PendingKey.bound(toMs))) {
+        Bytes from = pausedAt != null && pausedTimeMs == streamTimeMs ? pausedAt : PendingKey.bound(fromMs);
+        try (KeyValueIterator<Bytes, byte[]> entries = store.range(from, PendingKey.bound(toMs))) {
             while (entries.hasNext()) {
                 KeyValue<Bytes, byte[]> entry = entries.next();
                 PendingKey pending = PendingKey.of(entry.key);
                 if (reach.keeps(pending.side()) && reach.closeMs(pending.side(), pending.timestamp()) < streamTimeMs) {
+                    if (!clock.mayEmit()) {
+                        pausedAt = entry.key;
+                        pausedTimeMs = streamTimeMs;
+                        return;
+                    }
                     store.put(entry.key, null);
                     pass(pending, entry.value, receiver);
                 }

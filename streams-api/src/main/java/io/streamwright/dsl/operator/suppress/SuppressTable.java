@@ -1,6 +1,7 @@
 package io.streamwright.dsl.operator.suppress;
 
 import io.streamwright.dsl.operator.Change;
+import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.Origins;
 import io.streamwright.dsl.operator.UpstreamWindows;
@@ -12,6 +13,7 @@ import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.TimeOrderedBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     private final Rule rule;
     private final UpstreamWindows upstream;
     private @Nullable TimeOrderedBuffer<K, V> buffer;
+    private @Nullable OperatorClock clock;
 
     /** Null if the timestamps of the updates tell when they are due. */
     private @Nullable SlowestInput slowest;
@@ -65,6 +68,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
         super.init(context);
         TimeOrderedBuffer<K, V> opened = context.getStateStore(rule.store);
         buffer = opened;
+        clock = Clocks.open(context, rule.store, opened.streamTimeMs(), this::earliestResult, () -> emitByTime(opened));
         if (rule.untilWindowCloses
                 && (upstream.hasSeveralPaths() || !upstream.buffers().isEmpty())) {
             slowest = new SlowestInput(context, upstream, rule.store);
@@ -85,13 +89,14 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     public void process(Record<K, Change<V>> record) {
         TimeOrderedBuffer<K, V> waiting = Objects.requireNonNull(buffer, "buffer of a suppression");
         if (slowest != null && slowest.isLate(timeOf(record))) {
-            DroppedRecords.report(
+            DroppedRecords.late(
                     logger,
                     context(),
                     rule.node + " closed the window that ends at " + timeOf(record) + " while this input was idle");
             return;
         }
         waiting.advance(record.timestamp());
+        clock().observe(record.timestamp());
         Change<V> change = record.value();
         waiting.put(
                 timeOf(record),
@@ -102,20 +107,32 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
                         record.timestamp(),
                         record.headers(),
                         context().recordMetadata()));
+        emitByTime(waiting);
+    }
+
+    private void emitByTime(TimeOrderedBuffer<K, V> waiting) {
         if (slowest == null) {
-            emitUpTo(waiting, waiting.streamTimeMs() - rule.waitMs);
+            emitUpTo(waiting, clock().timeMs() - rule.waitMs);
         }
+    }
+
+    private OperatorClock clock() {
+        return Objects.requireNonNull(clock);
+    }
+
+    private long earliestResult(long timeMs) {
+        return rule.untilWindowCloses ? upstream.firstEndingAfter(timeMs - rule.waitMs) : timeMs - rule.waitMs;
     }
 
     @Override
     public void emitPending() {
         if (slowest != null && buffer != null) {
-            emitUpTo(buffer, slowest.finalEndMs(buffer.streamTimeMs() - rule.waitMs));
+            emitUpTo(buffer, slowest.finalEndMs(clock().timeMs() - rule.waitMs));
         }
     }
 
     private void emitUpTo(TimeOrderedBuffer<K, V> waiting, long dueMs) {
-        while (waiting.records() > 0 && waiting.firstTimeMs() <= dueMs) {
+        while (waiting.records() > 0 && waiting.firstTimeMs() <= dueMs && (isTooFull(waiting) || clock().mayEmit())) {
             passOnFirst(waiting);
         }
         while (isTooFull(waiting)) {
@@ -144,7 +161,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     private String full(TimeOrderedBuffer<K, V> waiting) {
         return rule.node + " holds back more than its buffer may: records " + waiting.records() + "/"
                 + limit(rule.limits.maxRecords()) + ", bytes " + waiting.bytes() + "/" + limit(rule.limits.maxBytes())
-                + ", stream time " + waiting.streamTimeMs() + ", the first is due at "
+                + ", stream time " + clock().timeMs() + ", the first is due at "
                 + (waiting.firstTimeMs() + rule.waitMs)
                 + "; raise the limit, or let the earliest leave before their time with emitEarlyWhenFull()";
     }

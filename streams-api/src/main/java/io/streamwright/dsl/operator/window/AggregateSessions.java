@@ -4,6 +4,7 @@ import com.google.common.math.LongMath;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.Change;
+import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.RowUpdate;
 import io.streamwright.dsl.operator.RowsOf;
@@ -20,6 +21,7 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.SessionStore;
+import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.TableStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,8 +52,9 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
     private final AggregateStep<K, V, A> adding;
     private final TableRole role;
     private @Nullable Opened<K, A> opened;
-    /** Highest timestamp of a record that came here, or to another operator with the same store; -1 before the first. */
-    private long observedMs;
+
+    /** Null unless results are emitted on close. */
+    private @Nullable FinalResults<K, A> finals;
 
     private AggregateSessions(
             SessionWindows windows,
@@ -92,8 +95,16 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         SessionStore<K, A> store = RowsOf.table(context, role.store().orElseThrow());
         TableUpdates<Windowed<K>, A> updates = TableUpdates.of(context, role);
         role.heldBack().ifPresent(heldBack -> updates.enter(heldBack, store));
-        opened = new Opened<>(store, updates, new Closings(context, store.name()));
-        observedMs = StreamTime.in(store);
+        OperatorClock clock = Clocks.open(
+                context,
+                store.name(),
+                StreamTime.in(store),
+                timeMs -> emitsFinal ? closeMs(timeMs) : timeMs,
+                this::emitClosed);
+        opened = new Opened<>(store, updates, clock);
+        finals = emitsFinal
+                ? new FinalResults<>(new Closings(context, store.name()), clock, new ClosedSessions<>(store, context))
+                : null;
     }
 
     @Override
@@ -104,39 +115,23 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
             return;
         }
         Opened<K, A> current = Objects.requireNonNull(opened, "store of an aggregation");
-        if (role.delivery() == TableRole.Delivery.HANDED_OVER) {
-            // Sessions that several streams share close once: the store lets them go by the time of them all.
-            observedMs = Math.max(observedMs, StreamTime.in(current.store));
-        }
-        observedMs = Math.max(observedMs, record.timestamp());
-        if (emitsFinal) {
-            // Before the record moves the store's time, which may leave the closed sessions behind.
-            emitFinal(current);
-        }
+        current.clock.observe(record.timestamp());
+        emitClosed(); // before the record is stored, which may expire the closed sessions
         add(current, record.withKey(key));
     }
 
-    /** Returns before which time sessions end that take no more records. */
+    /** Returns the time before which the closed sessions end. */
     private long closeMs() {
-        return observedMs - windows.gracePeriodMs() - windows.inactivityGap();
+        return closeMs(Objects.requireNonNull(opened).clock.timeMs());
     }
 
-    private void emitFinal(Opened<K, A> current) {
-        long closedMs = current.closings.lastMs();
-        long closeMs = closeMs();
-        if (closeMs <= Math.max(0, closedMs)) {
-            return;
-        }
-        current.closings.reach(closeMs);
-        try (KeyValueIterator<Windowed<K>, A> closed = current.store.findSessions(Math.max(0, closedMs), closeMs - 1)) {
-            while (closed.hasNext()) {
-                KeyValue<Windowed<K>, A> session = closed.next();
-                context()
-                        .forward(new Record<>(
-                                session.key,
-                                new Change<>(session.value, null),
-                                session.key.window().end()));
-            }
+    private long closeMs(long streamTimeMs) {
+        return streamTimeMs - windows.gracePeriodMs() - windows.inactivityGap();
+    }
+
+    private void emitClosed() {
+        if (finals != null && closeMs() > 0) {
+            finals.emitUpTo(closeMs());
         }
     }
 
@@ -153,11 +148,12 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
             merged = merge.merger().apply(key, merged, session.value);
         }
         if (endMs < closeMs()) {
-            DroppedRecords.report(
+            DroppedRecords.late(
                     logger,
                     context(),
                     "session [" + startMs + "," + endMs + "] is closed: timestamp=" + timestamp + " streamTime="
-                            + observedMs + " gap=" + windows.inactivityGap() + " grace=" + windows.gracePeriodMs());
+                            + current.clock.timeMs() + " gap=" + windows.inactivityGap() + " grace="
+                            + windows.gracePeriodMs());
             return;
         }
         boolean isOfThisTimeAlone = startMs == endMs;
@@ -201,12 +197,33 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         }
     }
 
-    /**
-     * What an open processor works with. Immutable; what it holds has owners of its own.
-     *
-     * @param store keeps the sessions
-     * @param updates passes on changes
-     * @param closings up to when sessions have closed
-     */
-    private record Opened<K, A>(SessionStore<K, A> store, TableUpdates<Windowed<K>, A> updates, Closings closings) {}
+    @Override
+    public void close() {
+        if (finals != null) {
+            finals.close();
+        }
+    }
+
+    private record Opened<K, A>(SessionStore<K, A> store, TableUpdates<Windowed<K>, A> updates, OperatorClock clock) {}
+
+    private record ClosedSessions<K, A>(SessionStore<K, A> store, ProcessorContext<Windowed<K>, Change<A>> context)
+            implements FinalResults.Rows<K, A> {
+        @Override
+        public boolean mayClose(long fromMs, long toMs) {
+            return true;
+        }
+
+        @Override
+        public KeyValueIterator<Windowed<K>, A> open(long fromMs, long toMs) {
+            return store.findSessions(Math.max(0, fromMs), toMs - 1);
+        }
+
+        @Override
+        public void emit(KeyValue<Windowed<K>, A> session) {
+            context.forward(new Record<>(
+                    session.key,
+                    new Change<>(session.value, null),
+                    session.key.window().end()));
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.streamwright.dsl.operator.window;
 
 import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.Change;
+import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.kstream.EmitStrategy;
@@ -11,7 +12,9 @@ import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.ExpiringStore;
+import io.streamwright.topology.OperatorClock;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,8 +38,10 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     private final AggregateStep<K, V, A> adding;
     private final TableRole role;
     private @Nullable WindowRows<K, V, A> rows;
-    /** Highest timestamp of a record that came here, or to another operator with the same store; -1 before the first. */
-    private long observedMs;
+    private @Nullable OperatorClock clock;
+
+    /** Null unless results are emitted on close. */
+    private @Nullable FinalResults<K, ValueAndTimestamp<A>> finals;
 
     private AggregateWindows(
             Windowing windowing, EmitStrategy.StrategyType emission, AggregateStep<K, V, A> adding, TableRole role) {
@@ -64,7 +69,15 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     public void init(ProcessorContext<Windowed<K>, Change<A>> context) {
         super.init(context);
         rows = new WindowRows<>(context, role, windowing, adding, emission);
-        observedMs = StreamTime.in(rows.store());
+        String store = rows.store().name();
+        boolean emitsFinal = emission == EmitStrategy.StrategyType.ON_WINDOW_CLOSE;
+        clock = Clocks.open(
+                context,
+                store,
+                StreamTime.in(rows.store()),
+                timeMs -> emitsFinal ? windowing.firstStartEndingAfter(timeMs - windowing.graceMs() - 1) : timeMs,
+                this::emitClosed);
+        finals = emitsFinal ? new FinalResults<>(new Closings(context, store), clock, rows.closed()) : null;
     }
 
     @Override
@@ -76,17 +89,8 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
             return;
         }
         WindowRows<K, V, A> current = Objects.requireNonNull(rows, "store of an aggregation");
-        if (role.delivery() == TableRole.Delivery.HANDED_OVER) {
-            // Windows that several streams share close once: the store lets them go by the time of them all.
-            observedMs = Math.max(observedMs, StreamTime.in(current.store()));
-        }
-        long observedBeforeMs = observedMs;
-        observedMs = Math.max(observedMs, record.timestamp());
-        if (emission == EmitStrategy.StrategyType.ON_WINDOW_CLOSE && observedMs > observedBeforeMs) {
-            // Before the record moves the store's time, which may leave the closed windows behind.
-            current.emitClosed(observedMs);
-        }
-        long closeMs = observedMs - windowing.graceMs();
+        long closeMs = Objects.requireNonNull(clock).observe(record.timestamp()) - windowing.graceMs();
+        emitClosed(); // before the record is stored, which may expire the closed windows
         if (!windowing.isUniform() && current.store() instanceof ExpiringStore store) {
             // The retention is derived from the nominal size, which a window may exceed.
             store.retainFrom(current.store().name(), windowing.firstStartEndingAfter(closeMs));
@@ -98,6 +102,19 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     public void emitPending() {
         if (rows != null) {
             rows.emitPending();
+        }
+    }
+
+    private void emitClosed() {
+        if (finals != null) {
+            finals.emitUpTo(Objects.requireNonNull(clock).timeMs() - windowing.graceMs());
+        }
+    }
+
+    @Override
+    public void close() {
+        if (finals != null) {
+            finals.close();
         }
     }
 }

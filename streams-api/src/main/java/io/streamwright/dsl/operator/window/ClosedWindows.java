@@ -12,20 +12,15 @@ import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.OperatorNotes;
 
 /**
- * Passes on the results of windows that take no more records.
+ * Finds and forwards the final results of time windows. They have no headers, because the record that closes a window is
+ * not part of it.
  *
- * <p>A final result has no headers: those of the record that let time pass are not its own.
- *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <A> the aggregates
+ * <p>Owner: the task.
  */
-final class ClosedWindows<K, A> {
+final class ClosedWindows<K, A> implements FinalResults.Rows<K, ValueAndTimestamp<A>> {
     private final Windowing windowing;
     private final TimestampedWindowStore<K, A> store;
     private final ProcessorContext<Windowed<K>, Change<A>> context;
-    private final Closings closings;
 
     /** For windows of varying length: a lower bound for the ends of the open ones. */
     private long earliestEndMs = Long.MIN_VALUE;
@@ -35,67 +30,53 @@ final class ClosedWindows<K, A> {
         this.windowing = windowing;
         this.store = store;
         this.context = context;
-        this.closings = new Closings(context, store.name());
-    }
-
-    /**
-     * Passes on the windows that have closed since the last time.
-     *
-     * @param streamTimeMs stream time now, in ms since the epoch
-     */
-    void emit(long streamTimeMs) {
-        long closeMs = streamTimeMs - windowing.graceMs();
-        long closedMs = closings.lastMs();
-        if (closeMs <= closedMs) {
-            return;
-        }
-        closings.reach(closeMs);
-        if (windowing.isUniform()) {
-            emitByStart(closedMs, closeMs);
-        } else if (earliestEndMs <= closeMs) {
-            emitByEnd(closedMs, closeMs);
-        }
-    }
-
-    private void emitByStart(long closedMs, long closeMs) {
-        long lastStartMs = closeMs - windowing.openMs();
-        long firstStartMs =
-                closedMs == OperatorNotes.NONE_CLOSED_MS ? 0 : Math.max(0, closedMs - windowing.openMs() + 1);
-        // Most steps of time end no fixed window: then the store need not be asked.
-        if (firstStartMs > lastStartMs || !windowing.isAnyStartBetween(firstStartMs, lastStartMs)) {
-            return;
-        }
-        try (KeyValueIterator<Windowed<K>, ValueAndTimestamp<A>> closed = store.fetchAll(firstStartMs, lastStartMs)) {
-            while (closed.hasNext()) {
-                KeyValue<Windowed<K>, ValueAndTimestamp<A>> window = closed.next();
-                forward(window.key, window.value);
-            }
-        }
-    }
-
-    private void emitByEnd(long closedMs, long closeMs) {
-        long nextEndMs = Long.MAX_VALUE;
-        try (KeyValueIterator<Windowed<K>, ValueAndTimestamp<A>> rows =
-                store.fetchAll(windowing.firstStartEndingAfter(closedMs), Long.MAX_VALUE)) {
-            while (rows.hasNext()) {
-                KeyValue<Windowed<K>, ValueAndTimestamp<A>> row = rows.next();
-                Window window = windowing.startingAt(row.key.window().start());
-                if (window.end() > closeMs) {
-                    nextEndMs = Math.min(nextEndMs, window.end());
-                } else if (window.end() > closedMs) {
-                    forward(new Windowed<>(row.key.key(), window), row.value);
-                }
-            }
-        }
-        earliestEndMs = nextEndMs;
-    }
-
-    private void forward(Windowed<K> key, ValueAndTimestamp<A> row) {
-        context.forward(new Record<>(key, new Change<>(row.value(), null), row.timestamp()));
     }
 
     /** Notes that an open window was written. */
     void written(Window window) {
         earliestEndMs = Math.min(earliestEndMs, window.end());
+    }
+
+    @Override
+    public boolean mayClose(long fromMs, long toMs) {
+        if (!windowing.isUniform()) {
+            return earliestEndMs <= toMs;
+        }
+        long lastStartMs = toMs - windowing.openMs();
+        return firstStartMs(fromMs) <= lastStartMs && windowing.isAnyStartBetween(firstStartMs(fromMs), lastStartMs);
+    }
+
+    private long firstStartMs(long fromMs) {
+        return fromMs == OperatorNotes.NONE_CLOSED_MS ? 0 : Math.max(0, fromMs - windowing.openMs() + 1);
+    }
+
+    @Override
+    public KeyValueIterator<Windowed<K>, ValueAndTimestamp<A>> open(long fromMs, long toMs) {
+        if (windowing.isUniform()) {
+            return store.fetchAll(firstStartMs(fromMs), toMs - windowing.openMs());
+        }
+        earliestEndMs = Long.MAX_VALUE;
+        return store.fetchAll(windowing.firstStartEndingAfter(fromMs), Long.MAX_VALUE);
+    }
+
+    @Override
+    public boolean closes(KeyValueIterator<Windowed<K>, ValueAndTimestamp<A>> range, long fromMs, long toMs) {
+        if (windowing.isUniform()) {
+            return true;
+        }
+        long endMs = windowing.startingAt(range.peekNextKey().window().start()).end();
+        if (endMs > toMs) {
+            earliestEndMs = Math.min(earliestEndMs, endMs);
+        }
+        return fromMs < endMs && endMs <= toMs;
+    }
+
+    @Override
+    public void emit(KeyValue<Windowed<K>, ValueAndTimestamp<A>> row) {
+        Windowed<K> key = windowing.isUniform()
+                ? row.key
+                : new Windowed<>(
+                        row.key.key(), windowing.startingAt(row.key.window().start()));
+        context.forward(new Record<>(key, new Change<>(row.value.value(), null), row.value.timestamp()));
     }
 }

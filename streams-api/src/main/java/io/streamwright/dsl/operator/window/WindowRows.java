@@ -106,16 +106,15 @@ final class WindowRows<K, V extends @Nullable Object, A> {
 
     /** Says that a record came when a window took no more. */
     void dropAsLate(Record<K, V> record, String window, long closeMs) {
-        DroppedRecords.report(
+        DroppedRecords.late(
                 logger,
                 context,
                 window + " is closed: timestamp=" + record.timestamp() + ", and stream time less the grace period is "
                         + closeMs);
     }
 
-    /** Emits the final results of the windows that have closed since the last call. */
-    void emitClosed(long streamTimeMs) {
-        closed.emit(streamTimeMs);
+    ClosedWindows<K, A> closed() {
+        return closed;
     }
 
     void emitPending() {

@@ -1,0 +1,107 @@
+package io.streamwright.dsl.operator.window;
+
+import io.streamwright.KeyValue;
+import io.streamwright.kstream.Windowed;
+import io.streamwright.state.KeyValueIterator;
+import io.streamwright.topology.OperatorClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Emits each closed window of a store once, over as many transactions as that takes.
+ *
+ * <p>Closed windows stay in the store for queries, so a paused emission commits its range and the number of rows done.
+ * The rows of that range no longer change, and nothing expires during a pause.
+ *
+ * <p>Owner: the task.
+ *
+ * @param <K> the keys
+ * @param <S> the stored values
+ */
+final class FinalResults<K, S> implements AutoCloseable {
+    private static final String FROM = "from";
+    private static final String ROWS_DONE = "rows-done";
+
+    private final Closings closings;
+    private final OperatorClock clock;
+    private final Rows<K, S> rows;
+
+    /** The rest of a paused emission; null after a rewind. */
+    private @Nullable KeyValueIterator<Windowed<K>, S> remaining;
+
+    private long fromMs;
+
+    /** {@link OperatorClock#NONE} if no emission is under way. */
+    private long rowsDone;
+
+    FinalResults(Closings closings, OperatorClock clock, Rows<K, S> rows) {
+        this.closings = closings;
+        this.clock = clock;
+        this.rows = rows;
+        this.fromMs = clock.note(FROM);
+        this.rowsDone = clock.note(ROWS_DONE);
+    }
+
+    /** Finishes a paused emission, then emits the windows that close up to a time. */
+    void emitUpTo(long closeMs) {
+        long closedMs = closings.lastMs();
+        if (rowsDone != OperatorClock.NONE) {
+            emitRange(closedMs);
+        }
+        if (rowsDone == OperatorClock.NONE && closeMs > closedMs) {
+            closings.reach(closeMs);
+            if (rows.mayClose(closedMs, closeMs)) {
+                fromMs = closedMs;
+                rowsDone = 0;
+                emitRange(closeMs);
+            }
+        }
+    }
+
+    private void emitRange(long toMs) {
+        long rowsToSkip = remaining == null ? rowsDone : 0;
+        KeyValueIterator<Windowed<K>, S> range = remaining == null ? rows.open(fromMs, toMs) : remaining;
+        remaining = range;
+        try {
+            while (range.hasNext()) {
+                if (!rows.closes(range, fromMs, toMs) || rowsToSkip-- > 0) {
+                    range.next();
+                } else if (clock.mayEmit()) {
+                    rowsDone++;
+                    rows.emit(range.next());
+                } else {
+                    return;
+                }
+            }
+            close();
+            fromMs = OperatorClock.NONE;
+            rowsDone = OperatorClock.NONE;
+        } finally {
+            clock.setNote(FROM, fromMs);
+            clock.setNote(ROWS_DONE, rowsDone);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (remaining != null) {
+            remaining.close();
+            remaining = null;
+        }
+    }
+
+    /** The rows of the windows that close after one close time and up to another. */
+    interface Rows<K, S> {
+        /** Returns false if the store need not be searched. */
+        boolean mayClose(long fromMs, long toMs);
+
+        /** Opens the rows, in the same order each time. */
+        KeyValueIterator<Windowed<K>, S> open(long fromMs, long toMs);
+
+        /** Returns whether the next row is one of them, where {@link #open} also finds others. */
+        default boolean closes(KeyValueIterator<Windowed<K>, S> range, long fromMs, long toMs) {
+            return true;
+        }
+
+        void emit(KeyValue<Windowed<K>, S> row);
+    }
+}

@@ -1,0 +1,4 @@
+package io.streamwright.metrics;
+
+/** An operator and one reason for which it drops records. */
+public record DropSite(String node, String reason) {}

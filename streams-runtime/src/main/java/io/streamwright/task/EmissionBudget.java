@@ -1,0 +1,52 @@
+package io.streamwright.task;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the due results that operators emit for one input record or commit. The rest follows in later transactions.
+ *
+ * <p>Owner: the task.
+ */
+final class EmissionBudget {
+    private static final int MAX_RESULTS = 10_000;
+    private static final long MAX_DURATION_MS = 1_000;
+
+    /** Fewer results are not split just because a buffer is full, so that ordinary output keeps its order. */
+    private static final int SMALL_EMISSION = 64;
+
+    private final long maxDurationMs;
+    private final LongSupplier clockMs;
+    private final TransactionSize size;
+    private final BooleanSupplier buffersAreFull;
+
+    private int results;
+    private long startMs;
+
+    EmissionBudget(
+            long transactionTimeoutMs, LongSupplier clockMs, TransactionSize size, BooleanSupplier buffersAreFull) {
+        this.maxDurationMs = Math.min(MAX_DURATION_MS, transactionTimeoutMs / 10);
+        this.clockMs = clockMs;
+        this.size = size;
+        this.buffersAreFull = buffersAreFull;
+    }
+
+    void renew() {
+        results = 0;
+    }
+
+    /** Returns whether another result fits. The first one always does. */
+    boolean takeResult() {
+        if (results == 0) {
+            startMs = clockMs.getAsLong();
+        } else if (results >= MAX_RESULTS
+                || size.isFull()
+                || clockMs.getAsLong() - startMs > maxDurationMs
+                || (results >= SMALL_EMISSION && buffersAreFull.getAsBoolean())) {
+            return false;
+        }
+        results++;
+        size.taken();
+        return true;
+    }
+}

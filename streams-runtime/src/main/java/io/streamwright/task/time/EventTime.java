@@ -1,0 +1,254 @@
+package io.streamwright.task.time;
+
+import com.google.common.collect.Sets;
+import io.streamwright.processor.TaskId;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.TaskTime;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopologyNode;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Carries event time through one task: from its inputs to the operators' clocks, and on to the repartition topics.
+ *
+ * <p>Owner: the task. All of its state commits with the offsets.
+ */
+public final class EventTime {
+    /** How often a task with watermarks must look for a new sample. */
+    public static final long POLL_INTERVAL_MS = UpstreamMonitor.SAMPLE_INTERVAL_MS / 2;
+
+    private static final String STREAM_TIME = "stream-time";
+    private static final String PUNCTUATION_OWED = "punctuation-owed";
+
+    /** Limits the commits of a task that gets watermarks but no records. */
+    private static final long EMPTY_COMMIT_INTERVAL_MS = 250;
+
+    private final TaskId task;
+    private final SubTopology subTopology;
+    private final Map<TopicPartition, String> sources;
+    private final List<InputQueue> queues;
+    private final TaskTime taskTime;
+    private final OperatorClocks clocks;
+    private final UpstreamMonitor monitor;
+    private final Map<String, OutputProgress> outputs = new HashMap<>();
+
+    private WatermarkPlan plan;
+    private InputTimes inputs;
+    private boolean mayBeThrottled;
+    private UpstreamSample sample = UpstreamSample.NONE;
+    private long savedOffsetSum;
+    private long nextEmptyCommitMs = Long.MIN_VALUE;
+    private boolean transactionOpen;
+    private boolean punctuationOwed;
+
+    /**
+     * Creates the time of a task, which starts with {@link #rewind}.
+     *
+     * @param sources by input partition, the name of the node that reads it
+     */
+    public EventTime(
+            TaskId task,
+            SubTopology subTopology,
+            Map<TopicPartition, String> sources,
+            Collection<InputQueue> queues,
+            TaskTime taskTime,
+            OperatorClocks clocks,
+            UpstreamMonitor monitor) {
+        this.task = task;
+        this.subTopology = subTopology;
+        this.sources = sources;
+        this.queues = List.copyOf(queues);
+        this.taskTime = taskTime;
+        this.clocks = clocks;
+        this.monitor = monitor;
+        this.plan = monitor.plan();
+        this.inputs = new InputTimes(task, this.queues, plan, monitor.settings(), new SavedTimes());
+        Sets.intersection(plan.flow(task).outputTopics(), plan.trackedTopics())
+                .forEach(topic -> outputs.put(topic, new OutputProgress(topic)));
+    }
+
+    /** Passes the name of each sink whose progress is tracked, with the object that it must report to. */
+    public void forEachSink(BiConsumer<String, OutputProgress> action) {
+        outputs.forEach((topic, output) -> plan.flow(task).sinksOf(topic).forEach(sink -> action.accept(sink, output)));
+    }
+
+    /** Returns to a commit. The queues must be there already. */
+    public void rewind(SavedTimes saved) {
+        followPlan(saved);
+        clocks.rewind(saved);
+        outputs.values().forEach(output -> output.load(saved));
+        taskTime.advance(saved.get(STREAM_TIME, highestPartitionTime()));
+        punctuationOwed = saved.get(PUNCTUATION_OWED) != SavedTimes.NONE;
+        savedOffsetSum = offsetSum();
+        transactionOpen = false;
+    }
+
+    private void followPlan(SavedTimes saved) {
+        plan = monitor.plan();
+        inputs = new InputTimes(task, queues, plan, monitor.settings(), saved);
+        sample = UpstreamSample.NONE;
+        mayBeThrottled = outputs.keySet().stream()
+                .filter(plan::hasWatermark)
+                .flatMap(topic -> plan.writers(topic).stream())
+                .anyMatch(writer -> writer.task().equals(task) && plan.mayThrottle(writer));
+        if (inputs.hasWatermarks()) {
+            for (TopologyNode node : subTopology.nodes()) {
+                int[] scope = inputsOf(plan.flow(task).scope(node.name()));
+                clocks.node(node.name()).follow(() -> inputs.leadMs(scope));
+            }
+        }
+    }
+
+    private int[] inputsOf(Collection<String> sourceNodes) {
+        return IntStream.range(0, queues.size())
+                .filter(input ->
+                        sourceNodes.contains(sources.get(queues.get(input).partition())))
+                .toArray();
+    }
+
+    public boolean needsSamples() {
+        return mayBeThrottled || inputs.needsSamples();
+    }
+
+    /** Takes in new upstream tasks and the latest sample. */
+    public void poll(long nowMs) {
+        if (monitor.plan() != plan) {
+            SavedTimes current = new SavedTimes();
+            IntStream.range(0, queues.size()).forEach(input -> inputs.save(input, current));
+            followPlan(current);
+        }
+        UpstreamSample latest = needsSamples() ? monitor.latest(nowMs) : sample;
+        if (latest.timeMs() > sample.timeMs()) {
+            sample = latest;
+            inputs.update(sample);
+        }
+    }
+
+    /** Returns whether input must wait for a paused emission or for slower tasks. */
+    public boolean blocksInput() {
+        return clocks.isPaused() || sample.throttled().contains(task);
+    }
+
+    /** Returns whether time needs a transaction even without input. */
+    public boolean hasWork(long nowMs) {
+        return clocks.isPaused()
+                || punctuationOwed
+                || (!transactionOpen && nowMs >= nextEmptyCommitMs && needsCommit());
+    }
+
+    /** Offsets also move past transaction markers, which downstream tasks would take for unread input. */
+    private boolean needsCommit() {
+        return inputs.canAdvance() || (!outputs.isEmpty() && offsetSum() != savedOffsetSum);
+    }
+
+    /** Notes that a transaction is open, whose commit will advance time. */
+    public void transactionOpened(long nowMs) {
+        transactionOpen = true;
+        nextEmptyCommitMs =
+                nowMs + Math.min(EMPTY_COMMIT_INTERVAL_MS, monitor.settings().idleMs());
+    }
+
+    /** Advances the task's stream time for a record that was just taken. */
+    public void onRecord(long timestamp) {
+        if (timestamp > taskTime.streamTime()) {
+            taskTime.advance(inputs.hasWatermarks() ? inputs.streamTimeMs() : timestamp);
+        }
+    }
+
+    /** Returns whether a commit has left stream-time punctuations due, once. */
+    public boolean takeOwedPunctuation() {
+        boolean owed = punctuationOwed;
+        punctuationOwed = false;
+        return owed;
+    }
+
+    /**
+     * Advances time for a commit.
+     *
+     * @param visitNodes advances each node's clock and flushes its cache, parents first
+     * @param isPunctuationDue tells whether a punctuation is due at a stream time
+     */
+    public void advance(Runnable visitNodes, LongPredicate isPunctuationDue) {
+        if (clocks.isPaused() || inputs.canAdvance()) {
+            advanceInputs();
+            clocks.pass(visitNodes);
+            punctuationOwed = isPunctuationDue.test(taskTime.streamTime());
+        } else {
+            visitNodes.run();
+        }
+        if (!clocks.isPaused()) {
+            outputs.forEach(this::advanceOutput);
+        }
+        savedOffsetSum = offsetSum();
+        transactionOpen = false;
+    }
+
+    private void advanceInputs() {
+        if (!clocks.isPaused()) {
+            inputs.advance();
+        }
+        for (TopologyNode node : subTopology.nodes()) {
+            if (node instanceof SourceNode) {
+                clocks.node(node.name()).setSourceFloor(inputs.floorMs(inputsOf(Set.of(node.name()))));
+            }
+        }
+        taskTime.advance(inputs.streamTimeMs());
+        long floorMs = inputs.floorMs(inputsOf(sources.values()));
+        if (floorMs != Long.MAX_VALUE) {
+            taskTime.advance(floorMs);
+        }
+    }
+
+    private void advanceOutput(String topic, OutputProgress output) {
+        TimeFlow flow = plan.flow(task);
+        int[] feeding = inputsOf(flow.sourcesOf(topic));
+        long floorMs = flow.sinksOf(topic).stream()
+                .mapToLong(sink -> clocks.node(sink).floorMs())
+                .min()
+                .orElseThrow();
+        output.advance(inputs.leadMs(feeding), floorMs, inputs.watermarkMs(feeding));
+    }
+
+    /** Returns the state to commit with the offset of an input. */
+    public SavedTimes save(InputQueue queue) {
+        SavedTimes saved = new SavedTimes();
+        inputs.save(queues.indexOf(queue), saved);
+        clocks.save(saved);
+        outputs.values().forEach(output -> output.save(saved));
+        if (taskTime.streamTime() != highestPartitionTime()) {
+            saved.put(STREAM_TIME, taskTime.streamTime());
+        }
+        if (punctuationOwed) {
+            saved.put(PUNCTUATION_OWED, 1);
+        }
+        return saved;
+    }
+
+    /** Returns whether no more results will follow from the records known at {@link #sampleVersion}. */
+    public boolean isSettled() {
+        return !clocks.isPaused() && !punctuationOwed && inputs.isSettled();
+    }
+
+    /** Returns the version of the last sample; {@link Long#MAX_VALUE} if the task has no watermarks. */
+    public long sampleVersion() {
+        return inputs.hasWatermarks() ? sample.version() : Long.MAX_VALUE;
+    }
+
+    private long highestPartitionTime() {
+        return queues.stream().mapToLong(InputQueue::partitionTime).max().orElse(TaskTime.UNKNOWN);
+    }
+
+    private long offsetSum() {
+        return queues.stream().mapToLong(InputQueue::consumedOffset).sum();
+    }
+}

@@ -1,0 +1,76 @@
+package io.streamwright.task.time;
+
+import com.google.common.math.LongMath;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.SavedTimes;
+
+/**
+ * Advances the time of a source partition at the pace of the wall clock while it is caught up and idle.
+ *
+ * <p>Only the time between samples that show no unread input counts. Downtime and backlogs therefore close no window.
+ *
+ * <p>Owner: the task.
+ */
+final class IdleAdvance {
+    /** Each step costs a commit. */
+    private static final long STEP_MS = 1_000;
+
+    private final InputQueue queue;
+    private final long delayMs;
+    private final String key;
+
+    private long idleAtOffset = -1;
+    private long idleSinceMs;
+    private long baseMs;
+    private long lastStep;
+    private long pendingMs;
+    private long appliedMs;
+
+    IdleAdvance(InputQueue queue, long delayMs, SavedTimes saved) {
+        this.queue = queue;
+        this.delayMs = delayMs;
+        this.key = "idle/" + queue.partition().topic();
+        this.appliedMs = saved.get(key);
+        this.pendingMs = appliedMs;
+    }
+
+    void update(UpstreamSample sample) {
+        if (queue.consumedOffset() < sample.endOffset(queue.partition())) {
+            idleAtOffset = -1;
+        } else if (!isIdle()) {
+            idleAtOffset = queue.consumedOffset();
+            idleSinceMs = sample.wallClockMs();
+            baseMs = Math.max(pendingMs, queue.partitionTime());
+        } else if (baseMs != SavedTimes.NONE
+                && sample.wallClockMs() - idleSinceMs > delayMs
+                && sample.wallClockMs() / STEP_MS != lastStep) {
+            lastStep = sample.wallClockMs() / STEP_MS;
+            pendingMs =
+                    Math.max(pendingMs, LongMath.saturatedAdd(baseMs, sample.wallClockMs() - idleSinceMs - delayMs));
+        }
+    }
+
+    private boolean isIdle() {
+        return idleAtOffset == queue.consumedOffset() && queue.size() == 0;
+    }
+
+    boolean canAdvance() {
+        return pendingMs > appliedMs;
+    }
+
+    void advance() {
+        appliedMs = pendingMs;
+    }
+
+    /** Returns the partition's time; {@link Long#MAX_VALUE} if it is idle and never had a record. */
+    long floorMs() {
+        long timeMs = Math.max(appliedMs, queue.partitionTime());
+        return timeMs == SavedTimes.NONE && isIdle() ? Long.MAX_VALUE : timeMs;
+    }
+
+    void save(SavedTimes saved) {
+        if (appliedMs > queue.partitionTime()) {
+            saved.put(key, appliedMs);
+        }
+    }
+}

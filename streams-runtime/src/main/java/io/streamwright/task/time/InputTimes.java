@@ -1,0 +1,133 @@
+package io.streamwright.task.time;
+
+import com.google.common.math.LongMath;
+import io.streamwright.processor.TaskId;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.SavedTimes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines the watermarks and idle advances of a task's input partitions, which are addressed by index.
+ *
+ * <p>Owner: the task.
+ */
+final class InputTimes {
+    private final List<InputQueue> queues;
+
+    /** By input; null where a partition has none. */
+    private final @Nullable InputWatermark[] watermarks;
+
+    private final @Nullable IdleAdvance[] idleAdvances;
+    private final List<InputWatermark> allWatermarks = new ArrayList<>();
+    private final List<IdleAdvance> allIdleAdvances = new ArrayList<>();
+
+    InputTimes(TaskId task, List<InputQueue> queues, WatermarkPlan plan, TimeSettings settings, SavedTimes saved) {
+        this.queues = queues;
+        this.watermarks = new InputWatermark[queues.size()];
+        this.idleAdvances = new IdleAdvance[queues.size()];
+        for (int input = 0; input < queues.size(); input++) {
+            if (plan.hasWatermark(queues.get(input).partition().topic())) {
+                var watermark = new InputWatermark(queues, input, saved);
+                watermarks[input] = watermark;
+                allWatermarks.add(watermark);
+            } else if (settings.advancesWhenIdle() && plan.needsTime(task)) {
+                var idle = new IdleAdvance(queues.get(input), settings.idleAdvanceMs(), saved);
+                idleAdvances[input] = idle;
+                allIdleAdvances.add(idle);
+            }
+        }
+    }
+
+    boolean needsSamples() {
+        return !allWatermarks.isEmpty() || !allIdleAdvances.isEmpty();
+    }
+
+    void update(UpstreamSample sample) {
+        allWatermarks.forEach(watermark -> watermark.update(sample));
+        allIdleAdvances.forEach(idle -> idle.update(sample));
+    }
+
+    boolean canAdvance() {
+        return needsSamples()
+                && (allWatermarks.stream().anyMatch(InputWatermark::canAdvance)
+                        || allIdleAdvances.stream().anyMatch(IdleAdvance::canAdvance));
+    }
+
+    void advance() {
+        allWatermarks.forEach(InputWatermark::advance);
+        allIdleAdvances.forEach(IdleAdvance::advance);
+    }
+
+    boolean isSettled() {
+        return allWatermarks.stream().allMatch(InputWatermark::isSettled);
+    }
+
+    /** Returns how far any of the inputs has run ahead of the watermarks among them. */
+    long leadMs(int[] inputs) {
+        long leadMs = 0;
+        for (int held : inputs) {
+            InputWatermark watermark = watermarks[held];
+            if (watermark != null) {
+                for (int input : inputs) {
+                    leadMs = Math.max(
+                            leadMs,
+                            LongMath.saturatedSubtract(queues.get(input).partitionTime(), watermark.limitMs(input)));
+                }
+            }
+        }
+        return leadMs;
+    }
+
+    /** Returns the lowest watermark of the inputs; {@link Long#MAX_VALUE} if they have none. */
+    long watermarkMs(int[] inputs) {
+        long lowestMs = Long.MAX_VALUE;
+        for (int input : inputs) {
+            InputWatermark watermark = watermarks[input];
+            lowestMs = watermark == null ? lowestMs : Math.min(lowestMs, watermark.limitMs(input));
+        }
+        return lowestMs;
+    }
+
+    /** Returns the time that all of the inputs have reached, with or without records. */
+    long floorMs(int[] inputs) {
+        return Arrays.stream(inputs).mapToLong(this::floorMs).min().orElse(Long.MAX_VALUE);
+    }
+
+    private long floorMs(int input) {
+        InputWatermark watermark = watermarks[input];
+        IdleAdvance idle = idleAdvances[input];
+        if (watermark != null) {
+            return watermark.floorMs();
+        }
+        return idle == null ? SavedTimes.NONE : idle.floorMs();
+    }
+
+    /** Returns the highest partition time that all watermarks allow. */
+    long streamTimeMs() {
+        long highestMs = SavedTimes.NONE;
+        for (int input = 0; input < queues.size(); input++) {
+            long timeMs = queues.get(input).partitionTime();
+            for (InputWatermark watermark : allWatermarks) {
+                timeMs = Math.min(timeMs, watermark.limitMs(input));
+            }
+            highestMs = Math.max(highestMs, timeMs);
+        }
+        return highestMs;
+    }
+
+    boolean hasWatermarks() {
+        return !allWatermarks.isEmpty();
+    }
+
+    /** Saves the part that is committed with the offset of one input. */
+    void save(int input, SavedTimes saved) {
+        allWatermarks.forEach(watermark -> watermark.save(input, saved));
+        IdleAdvance idle = idleAdvances[input];
+        if (idle != null) {
+            idle.save(saved);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.streamwright.task.time;
+
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.time.UpstreamSample.WriterState;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * The watermark of one partition of a repartition topic: the progress of its slowest writer.
+ *
+ * <p>A watermark applies once the task has consumed the end offset of its sample. An idle writer counts as having
+ * reached the time that the task's inputs had one idle time before. That is kept for each input by itself, so that an
+ * input with unrelated timestamps, such as a table, cannot lift the limit of this one.
+ *
+ * <p>Owner: the task.
+ */
+final class InputWatermark {
+    /** Beyond this size the newest entry is replaced, which only delays it. */
+    private static final int MAX_ENTRIES = 4_096;
+
+    private final List<InputQueue> queues;
+    private final InputQueue queue;
+    private final int index;
+
+    /** By sample time, the highest time known for each input. */
+    private final NavigableMap<Long, long[]> frontiers = new TreeMap<>();
+
+    private final Deque<Mark> pending = new ArrayDeque<>();
+
+    private Mark applied;
+    private long writtenMs = SavedTimes.NONE;
+
+    /** Creates the watermark of the task's input with an index, as it was committed. */
+    InputWatermark(List<InputQueue> queues, int index, SavedTimes saved) {
+        this.queues = queues;
+        this.queue = queues.get(index);
+        this.index = index;
+        this.applied = new Mark(
+                0,
+                queues.stream().mapToLong(other -> saved.get(limitKey(other))).toArray(),
+                saved.get(floorKey()));
+    }
+
+    /** Returns up to which time the records of an input of the task may advance stream time. */
+    long limitMs(int input) {
+        return applied.limitsMs[input];
+    }
+
+    long floorMs() {
+        return applied.floorMs;
+    }
+
+    void update(UpstreamSample sample) {
+        List<WriterState> writers = sample.writers().get(queue.partition().topic());
+        if (writers == null || !sample.endOffsets().containsKey(queue.partition())) {
+            return; // the sample is older than this task
+        }
+        long fastestMs =
+                writers.stream().mapToLong(WriterState::watermarkMs).max().orElseThrow();
+        writtenMs = Math.min(
+                fastestMs,
+                writers.stream().mapToLong(WriterState::maxTimestamp).max().orElseThrow());
+        noteFrontier(sample.timeMs(), fastestMs);
+
+        Mark last = pending.isEmpty() ? applied : pending.getLast();
+        long[] limitsMs = new long[queues.size()];
+        Arrays.setAll(limitsMs, input -> Math.max(last.limitsMs[input], slowestMs(writers, input)));
+        long floorMs = Math.max(last.floorMs, Math.min(limitsMs[index], fastestMs));
+        if (floorMs > last.floorMs || !Arrays.equals(limitsMs, last.limitsMs)) {
+            if (pending.size() == MAX_ENTRIES) {
+                pending.removeLast();
+            }
+            pending.add(new Mark(sample.endOffset(queue.partition()), limitsMs, floorMs));
+        }
+    }
+
+    private void noteFrontier(long sampleMs, long fastestMs) {
+        long[] frontier = queues.stream().mapToLong(InputQueue::partitionTime).toArray();
+        frontier[index] = Math.max(frontier[index], fastestMs);
+        if (frontiers.isEmpty()
+                || !Arrays.equals(frontier, frontiers.lastEntry().getValue())) {
+            frontiers.put(sampleMs, frontier);
+        }
+        if (frontiers.size() > MAX_ENTRIES) {
+            // Without every second entry, a look-up finds an earlier frontier, which is safe.
+            List<Long> times = List.copyOf(frontiers.keySet());
+            for (int position = 1; position < times.size() - 1; position += 2) {
+                frontiers.remove(times.get(position));
+            }
+        }
+    }
+
+    private long slowestMs(List<WriterState> writers, int input) {
+        long slowestMs = Long.MAX_VALUE;
+        for (WriterState writer : writers) {
+            Map.Entry<Long, long[]> idle = frontiers.floorEntry(writer.idleAtMs());
+            slowestMs = Math.min(
+                    slowestMs, idle == null ? writer.limitMs() : Math.max(writer.limitMs(), idle.getValue()[input]));
+        }
+        return slowestMs;
+    }
+
+    boolean canAdvance() {
+        return !pending.isEmpty() && pending.element().endOffset <= queue.consumedOffset();
+    }
+
+    void advance() {
+        while (canAdvance()) {
+            applied = pending.remove();
+        }
+    }
+
+    /** Returns whether the watermark has passed all records known at the last sample. */
+    boolean isSettled() {
+        return pending.isEmpty()
+                && limitMs(index) >= writtenMs
+                && IntStream.range(0, queues.size())
+                        .allMatch(input -> limitMs(input) >= queues.get(input).partitionTime());
+    }
+
+    /** Saves the part that is committed with the offset of one input. */
+    void save(int input, SavedTimes saved) {
+        saved.put(limitKey(queues.get(input)), limitMs(input));
+        if (input == index) {
+            saved.put(floorKey(), floorMs());
+        }
+    }
+
+    private String floorKey() {
+        return "floor/" + queue.partition().topic();
+    }
+
+    private String limitKey(InputQueue other) {
+        return "limit/" + queue.partition().topic() + "/" + other.partition().topic();
+    }
+
+    private record Mark(long endOffset, long[] limitsMs, long floorMs) {}
+}

@@ -1,0 +1,243 @@
+package io.streamwright.task.time;
+
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopologyNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clocks of a task's operators.
+ *
+ * <p>All clocks and store expiry are frozen while an emission is paused. Otherwise the record that caused the emission
+ * would overtake the remaining results and make them late downstream. They are also frozen during a pass, in which each
+ * clock advances only after the operators before it have emitted.
+ *
+ * <p>Owner: the task.
+ */
+public final class OperatorClocks {
+    private static final long FROZEN_LEAD_MS = Long.MAX_VALUE;
+    private static final String PAUSED = "paused";
+
+    private final Map<String, Node> nodes = new HashMap<>();
+    private final Map<String, SharedClock> clocks = new HashMap<>();
+
+    private BooleanSupplier budget = () -> true;
+    private SavedTimes committed = new SavedTimes();
+    private boolean paused;
+    private boolean inPass;
+
+    /** Creates clocks that follow the records and never pause, as those of standby and global stores do. */
+    public OperatorClocks(SubTopology subTopology) {
+        subTopology.nodes().forEach(node -> nodes.put(node.name(), new Node(node)));
+    }
+
+    /** Pauses an emission when the budget refuses its next result. */
+    public void limitEmissions(BooleanSupplier takesResult) {
+        budget = takesResult;
+    }
+
+    public Node node(String name) {
+        return Objects.requireNonNull(nodes.get(name), name);
+    }
+
+    /** Returns the time of a clock; {@link OperatorClock#NONE} if no operator has opened it. */
+    public long timeMs(String clock) {
+        SharedClock found = clocks.get(clock);
+        return found == null ? OperatorClock.NONE : found.timeMs;
+    }
+
+    /** Returns whether an operator has due results left. */
+    public boolean isPaused() {
+        return paused;
+    }
+
+    static boolean isPaused(SavedTimes saved) {
+        return saved.get(PAUSED) != SavedTimes.NONE;
+    }
+
+    /** Runs a pass, which calls {@link Node#advance} for each node, parents first. */
+    void pass(Runnable visitNodes) {
+        paused = false;
+        inPass = true;
+        try {
+            visitNodes.run();
+        } finally {
+            inPass = false;
+        }
+    }
+
+    void save(SavedTimes saved) {
+        if (paused) {
+            saved.put(PAUSED, 1);
+        }
+        clocks.values().forEach(clock -> clock.save(saved));
+    }
+
+    /** Returns to a commit. The operators open their clocks again. */
+    void rewind(SavedTimes saved) {
+        committed = saved;
+        paused = isPaused(saved);
+        clocks.clear();
+        for (Node node : nodes.values()) {
+            node.clocks.clear();
+            node.floorMs = OperatorClock.NONE;
+        }
+    }
+
+    /** Event time at one node of the topology. */
+    public final class Node {
+        private final List<Node> parents;
+        private final boolean passesFloor;
+        private final List<SharedClock> clocks = new ArrayList<>();
+
+        private @Nullable LongSupplier inputLead;
+
+        /** A lower bound for the timestamps of future output that is not late; {@link Long#MAX_VALUE} if there is no input. */
+        private long floorMs = OperatorClock.NONE;
+
+        private Node(TopologyNode node) {
+            // Time does not follow the backward edge on which a foreign-key join renews subscriptions.
+            this.parents = node.parents().stream()
+                    .filter(nodes::containsKey)
+                    .map(OperatorClocks.this::node)
+                    .toList();
+            this.passesFloor = !(node instanceof ProcessorNode processor)
+                    || processor.work().isBuiltIn();
+        }
+
+        /** Returns how much the node must subtract from a timestamp before it counts as stream time. */
+        public long leadMs() {
+            return paused || inPass ? FROZEN_LEAD_MS : inputLeadMs();
+        }
+
+        private long inputLeadMs() {
+            return inputLead == null ? 0 : inputLead.getAsLong();
+        }
+
+        void follow(LongSupplier leadMs) {
+            inputLead = leadMs;
+        }
+
+        long floorMs() {
+            return floorMs;
+        }
+
+        void setSourceFloor(long timeMs) {
+            floorMs = timeMs;
+        }
+
+        /** See {@link io.streamwright.topology.OperatorNotes#clock}. */
+        public OperatorClock open(String name, long observedMs, LongUnaryOperator earliestResult, Runnable listener) {
+            SharedClock clock = OperatorClocks.this.clocks.computeIfAbsent(
+                    name, any -> new SharedClock(name, observedMs, earliestResult, this, listener));
+            clock.users.add(this);
+            clock.lastUser = this;
+            clock.listener = listener;
+            clocks.add(clock);
+            return clock;
+        }
+
+        /** During a pass, advances the node's clocks and lets its operator emit. Otherwise does nothing. */
+        public void advance() {
+            if (!inPass || paused || parents.isEmpty()) {
+                return;
+            }
+            floorMs = passesFloor ? inputFloorMs() : OperatorClock.NONE;
+            for (SharedClock clock : clocks) {
+                // A shared clock waits until the parents of all its operators have had their turn.
+                if (clock.lastUser == this) {
+                    clock.advance();
+                }
+            }
+        }
+
+        private long inputFloorMs() {
+            return parents.stream().mapToLong(Node::floorMs).min().orElseThrow();
+        }
+    }
+
+    private final class SharedClock implements OperatorClock {
+        private final String key;
+        private final LongUnaryOperator earliestResult;
+        private final Set<Node> users = new HashSet<>();
+        private final Map<String, Long> notes = new HashMap<>();
+
+        private Node lastUser;
+        private Runnable listener;
+        private long observedMs;
+        private long timeMs;
+
+        SharedClock(String name, long observedMs, LongUnaryOperator earliestResult, Node user, Runnable listener) {
+            this.key = "clock/" + name;
+            this.earliestResult = earliestResult;
+            this.lastUser = user;
+            this.listener = listener;
+            this.observedMs = observedMs;
+            this.timeMs = committed.get(key, observedMs);
+        }
+
+        @Override
+        public long timeMs() {
+            return timeMs;
+        }
+
+        @Override
+        public long observe(long timestamp) {
+            observedMs = Math.max(observedMs, timestamp);
+            if (observedMs > timeMs) {
+                timeMs = Math.max(timeMs, observedMs - lastUser.leadMs());
+            }
+            return timeMs;
+        }
+
+        void advance() {
+            timeMs = Math.max(timeMs, observedMs - lastUser.inputLeadMs());
+            long floorMs = users.stream().mapToLong(Node::inputFloorMs).min().orElseThrow();
+            if (floorMs != Long.MAX_VALUE) {
+                timeMs = Math.max(timeMs, floorMs);
+                lastUser.floorMs = Math.max(NONE, Math.min(floorMs, earliestResult.applyAsLong(floorMs)));
+            }
+            listener.run();
+        }
+
+        @Override
+        public boolean mayEmit() {
+            paused = paused || !budget.getAsBoolean();
+            return !paused;
+        }
+
+        @Override
+        public long note(String name) {
+            return notes.computeIfAbsent(name, any -> committed.get(key + "/" + name));
+        }
+
+        @Override
+        public void setNote(String name, long value) {
+            notes.put(name, value);
+        }
+
+        /** The operator's store has the observed time, so only a time that differs from it needs an entry. */
+        void save(SavedTimes saved) {
+            if (timeMs != observedMs) {
+                saved.put(key, timeMs);
+            }
+            notes.forEach((name, value) -> {
+                if (value != NONE) {
+                    saved.put(key + "/" + name, value);
+                }
+            });
+        }
+    }
+}

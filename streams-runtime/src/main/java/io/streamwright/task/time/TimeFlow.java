@@ -1,0 +1,110 @@
+package io.streamwright.task.time;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.streamwright.state.KeyValueStoreSpec;
+import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.state.StoreLocation;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopologyNode;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Finds where event time matters in a sub-topology, and which sources it comes from. Immutable. */
+final class TimeFlow {
+    private final SetMultimap<String, String> sourcesByNode = HashMultimap.create();
+    private final SetMultimap<String, String> scopeByNode = HashMultimap.create();
+    private final SetMultimap<String, String> sinksByTopic = HashMultimap.create();
+    private final boolean usesTime;
+    private final boolean buffersInMemory;
+
+    TimeFlow(SubTopology subTopology, Blueprint topology, String applicationId) {
+        for (TopologyNode node : subTopology.nodes()) {
+            if (node instanceof SourceNode) {
+                sourcesByNode.put(node.name(), node.name());
+            }
+            inherit(sourcesByNode, node.name(), node.parents());
+            if (node instanceof SinkNode sink
+                    && sink.target() instanceof SinkNode.FixedTopic fixed
+                    && fixed.topic().internal()) {
+                sinksByTopic.put(fixed.topic().resolve(applicationId), node.name());
+            }
+        }
+        List<StoreNode> timedStores = topology.stores().values().stream()
+                .filter(store -> subTopology.stores().contains(store.name()) && followsTime(store))
+                .toList();
+        widenScopes(subTopology, timedStores);
+        this.buffersInMemory = timedStores.stream().anyMatch(TimeFlow::isInMemory);
+        this.usesTime = !timedStores.isEmpty()
+                || subTopology.nodes().stream()
+                        .anyMatch(node -> node instanceof ProcessorNode processor
+                                && !processor.work().isBuiltIn());
+    }
+
+    private static boolean followsTime(StoreNode store) {
+        return store.builder() instanceof SpecifiedStoreBuilder<?> builder
+                && (!(builder.spec() instanceof KeyValueStoreSpec<?, ?> spec) || spec.rowsByTime());
+    }
+
+    private static boolean isInMemory(StoreNode store) {
+        return store.builder() instanceof SpecifiedStoreBuilder<?> builder
+                && builder.spec().location().equals(Optional.of(StoreLocation.IN_MEMORY));
+    }
+
+    private void widenScopes(SubTopology subTopology, List<StoreNode> timedStores) {
+        scopeByNode.putAll(sourcesByNode);
+        int sizeBefore;
+        do {
+            sizeBefore = scopeByNode.size();
+            timedStores.forEach(
+                    store -> store.processors().forEach(node -> inherit(scopeByNode, node, store.processors())));
+            subTopology.nodes().forEach(node -> inherit(scopeByNode, node.name(), node.parents()));
+        } while (scopeByNode.size() > sizeBefore);
+    }
+
+    private static void inherit(SetMultimap<String, String> sources, String node, Collection<String> others) {
+        others.forEach(other -> sources.putAll(node, List.copyOf(sources.get(other))));
+    }
+
+    /** Returns whether a store expires or buffers by time, or a user's processor may depend on it. */
+    boolean usesTime() {
+        return usesTime;
+    }
+
+    /** Returns whether state that waits for time cannot spill to disk. */
+    boolean buffersInMemory() {
+        return buffersInMemory;
+    }
+
+    /** Returns the sources that a node waits for: its own, and those of nodes with which it shares an expiring store. */
+    Set<String> scope(String node) {
+        return scopeByNode.get(node);
+    }
+
+    /** Returns the repartition topics that the sub-topology writes. */
+    Set<String> outputTopics() {
+        return sinksByTopic.keySet();
+    }
+
+    Set<String> sinksOf(String topic) {
+        return sinksByTopic.get(topic);
+    }
+
+    /**
+     * Returns the sources whose records can reach a repartition topic. A foreign-key join makes sub-topologies feed each
+     * other, but this relation has no cycles, because it leaves out edges to earlier nodes.
+     */
+    Set<String> sourcesOf(String topic) {
+        return sinksOf(topic).stream()
+                .flatMap(sink -> sourcesByNode.get(sink).stream())
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,197 @@
+package io.streamwright.task.time;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.assign.PlannedTask;
+import io.streamwright.errors.StreamsException;
+import io.streamwright.log.LogTopics;
+import io.streamwright.loop.Clock;
+import io.streamwright.processor.TaskId;
+import io.streamwright.task.time.UpstreamSample.WriterState;
+import io.streamwright.topology.Blueprint;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the committed progress of upstream tasks for all tasks of an instance.
+ *
+ * <p>Progress travels in offset metadata, so it commits with the records, reaches every partition, and adds nothing to
+ * the repartition topics that Kafka Streams could stumble over. The log is queried only while a task asks for samples.
+ *
+ * <p>Thread-safe: samples are taken under the monitor's lock and published through volatile fields.
+ */
+public final class UpstreamMonitor {
+    static final long SAMPLE_INTERVAL_MS = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(UpstreamMonitor.class);
+    private static final long QUIET_SAMPLE_INTERVAL_MS = 500;
+
+    /** The records that all writers of a topic together may be ahead, if its readers buffer them in memory. */
+    private static final long MAX_RECORDS_AHEAD = 200_000;
+
+    private final Blueprint topology;
+    private final Supplier<List<PlannedTask>> tasks;
+    private final String applicationId;
+    private final TimeSettings settings;
+    private final LogTopics topics;
+    private final Clock clock;
+    private final @Nullable Executor background;
+    private final Map<WatermarkPlan.Writer, WriterTracker> trackers = new HashMap<>();
+    private final AtomicBoolean sampling = new AtomicBoolean();
+
+    private volatile WatermarkPlan plan;
+    private volatile UpstreamSample latest = UpstreamSample.NONE;
+    private volatile long nextSampleMs = Long.MIN_VALUE;
+    private volatile @Nullable Throwable failure;
+    private volatile boolean wanted;
+    private long changedAtMs;
+
+    /**
+     * Creates a monitor.
+     *
+     * @param tasks returns all tasks of the application, as the same list until they change
+     * @param background runs the queries; null if the caller takes samples with {@link #refresh}
+     */
+    public UpstreamMonitor(
+            Blueprint topology,
+            Supplier<List<PlannedTask>> tasks,
+            String applicationId,
+            TimeSettings settings,
+            LogTopics topics,
+            Clock clock,
+            @Nullable Executor background) {
+        this.topology = topology;
+        this.tasks = tasks;
+        this.applicationId = applicationId;
+        this.settings = settings;
+        this.topics = topics;
+        this.clock = clock;
+        this.background = background;
+        this.plan = new WatermarkPlan(topology, tasks.get(), applicationId, settings);
+    }
+
+    TimeSettings settings() {
+        return settings;
+    }
+
+    WatermarkPlan plan() {
+        List<PlannedTask> current = tasks.get();
+        if (!plan.isFor(current)) {
+            plan = new WatermarkPlan(topology, current, applicationId, settings);
+        }
+        return plan;
+    }
+
+    /**
+     * Returns the latest sample without waiting, and starts the next one if it is due.
+     *
+     * @throws StreamsException if sampling failed with an error that is not retriable
+     */
+    UpstreamSample latest(long nowMs) {
+        wanted = true;
+        if (background != null && nowMs >= nextSampleMs && sampling.compareAndSet(false, true)) {
+            background.execute(this::sampleInBackground);
+        }
+        Throwable cause = failure;
+        if (cause != null && !(cause instanceof RetriableException)) {
+            throw new StreamsException(
+                    "cannot read the offsets of group " + applicationId + " for watermarks: " + cause, cause);
+        }
+        return latest;
+    }
+
+    private void sampleInBackground() {
+        try {
+            refresh();
+            failure = null;
+        } catch (Throwable e) {
+            if (failure == null && e instanceof RetriableException) {
+                LOG.warn(
+                        "watermarks stand still until the offsets of group {} can be read: {}",
+                        applicationId,
+                        e.toString());
+            }
+            failure = e;
+            nextSampleMs = nowMs() + QUIET_SAMPLE_INTERVAL_MS;
+        } finally {
+            sampling.set(false);
+        }
+    }
+
+    /** Takes a sample on the calling thread and returns its version; 0 if no task has ever asked for one. */
+    public synchronized long refresh() {
+        if (!wanted) {
+            return 0;
+        }
+        WatermarkPlan current = plan();
+        long timeMs = Math.max(nowMs(), latest.timeMs() + 1);
+        long wallClockMs = clock.nowMs();
+        Map<TopicPartition, OffsetAndMetadata> positions = positions(current.partitions());
+        Map<TopicPartition, Long> endOffsets = topics.endOffsets(current.partitions());
+        Map<String, List<WriterState>> writers = new HashMap<>();
+        Set<TaskId> throttled = new HashSet<>();
+        for (String topic : current.trackedTopics()) {
+            List<WriterState> states = current.writers(topic).stream()
+                    .map(writer -> tracker(writer).update(timeMs, positions, endOffsets, writers))
+                    .toList();
+            writers.put(topic, states);
+            throttled.addAll(tooFarAhead(current, topic, states));
+        }
+        boolean changed =
+                !endOffsets.equals(latest.endOffsets()) || !limits(writers).equals(limits(latest.writers()));
+        changedAtMs = changed ? timeMs : changedAtMs;
+        boolean quiet = timeMs - changedAtMs - QUIET_SAMPLE_INTERVAL_MS > settings.idleMs();
+        nextSampleMs = nowMs() + (quiet ? QUIET_SAMPLE_INTERVAL_MS : SAMPLE_INTERVAL_MS);
+        latest = new UpstreamSample(
+                timeMs, wallClockMs, latest.version() + (changed ? 1 : 0), endOffsets, writers, throttled);
+        return latest.version();
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> positions(Set<TopicPartition> partitions) {
+        Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>(topics.lastCommittedOffsets(applicationId));
+        Set<TopicPartition> neverCommitted = Set.copyOf(Sets.difference(partitions, positions.keySet()));
+        topics.startOffsets(neverCommitted)
+                .forEach((partition, offset) -> positions.put(partition, new OffsetAndMetadata(offset)));
+        return positions;
+    }
+
+    private WriterTracker tracker(WatermarkPlan.Writer writer) {
+        return trackers.computeIfAbsent(writer, any -> new WriterTracker(writer, settings.idleMs()));
+    }
+
+    private List<TaskId> tooFarAhead(WatermarkPlan current, String topic, List<WriterState> states) {
+        long slowestMs = states.stream()
+                .filter(state -> state.idleAtMs() == UpstreamSample.NEVER
+                        || state.caughtUpAtMs() < latest.timeMs() - QUIET_SAMPLE_INTERVAL_MS)
+                .mapToLong(WriterState::limitMs)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return current.writers(topic).stream()
+                .filter(writer -> tracker(writer).recordsAheadOf(slowestMs) > MAX_RECORDS_AHEAD / states.size()
+                        && current.mayThrottle(writer))
+                .map(WatermarkPlan.Writer::task)
+                .toList();
+    }
+
+    private static Map<String, List<Long>> limits(Map<String, List<WriterState>> writers) {
+        return Maps.transformValues(
+                writers, states -> states.stream().map(WriterState::limitMs).toList());
+    }
+
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+    }
+}

@@ -1,0 +1,129 @@
+package io.streamwright.task.time;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import io.streamwright.assign.PlannedTask;
+import io.streamwright.processor.TaskId;
+import io.streamwright.topology.Blueprint;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/** Decides which repartition topics have watermarks, and lists the tasks that write them. Immutable. */
+final class WatermarkPlan {
+    private final Map<Integer, TimeFlow> flows = new HashMap<>();
+    private final ListMultimap<String, Writer> writers = ArrayListMultimap.create();
+    private final ListMultimap<String, PlannedTask> readers = ArrayListMultimap.create();
+
+    /** The topics behind which time matters, upstream first. */
+    private final Set<String> tracked = new LinkedHashSet<>();
+
+    private final Set<String> watermarked = new HashSet<>();
+    private final Set<TopicPartition> partitions = new HashSet<>();
+    private final List<PlannedTask> tasks;
+
+    WatermarkPlan(Blueprint topology, List<PlannedTask> tasks, String applicationId, TimeSettings settings) {
+        this.tasks = tasks;
+        topology.subTopologies().forEach(part -> flows.put(part.id(), new TimeFlow(part, topology, applicationId)));
+        for (PlannedTask task : tasks) {
+            TimeFlow flow = flow(task.id());
+            task.inputs().keySet().forEach(input -> readers.put(input.topic(), task));
+            for (String topic : flow.outputTopics()) {
+                Set<TopicPartition> inputs = Maps.filterValues(task.inputs(), flow.sourcesOf(topic)::contains)
+                        .keySet();
+                writers.put(topic, new Writer(task.id(), topic, Set.copyOf(inputs)));
+            }
+        }
+        for (PlannedTask task : tasks) {
+            if (settings.watermarks() && flow(task.id()).usesTime()) {
+                task.inputs().keySet().forEach(input -> track(input.topic(), settings));
+            }
+        }
+        tasks.stream()
+                .filter(task -> needsTime(task.id()))
+                .forEach(task -> partitions.addAll(task.inputs().keySet()));
+    }
+
+    private void track(String topic, TimeSettings settings) {
+        if (!writers.containsKey(topic) || tracked.contains(topic)) {
+            return;
+        }
+        writers.get(topic).forEach(writer -> writer.inputs.forEach(input -> track(input.topic(), settings)));
+        tracked.add(topic);
+        if (settings.advancesWhenIdle() || !keepsOrder(topic)) {
+            watermarked.add(topic);
+        }
+    }
+
+    /** Returns whether records reach the readers' operators in the order of one source task. */
+    private boolean keepsOrder(String topic) {
+        Writer first = writers.get(topic).get(0);
+        return writers.get(topic).size() == 1
+                && !flow(first.task).usesTime()
+                && first.inputs.stream().noneMatch(input -> watermarked.contains(input.topic()))
+                && readers.get(topic).stream()
+                        .allMatch(reader -> reader.inputs().size() == 1);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a plan's list is replaced as a whole, and comparing it would be slow
+    boolean isFor(List<PlannedTask> current) {
+        return tasks == current;
+    }
+
+    TimeFlow flow(TaskId task) {
+        return Objects.requireNonNull(flows.get(task.subtopology()));
+    }
+
+    /** Returns whether time matters in a task or downstream of it. */
+    boolean needsTime(TaskId task) {
+        return flow(task).usesTime() || !Collections.disjoint(flow(task).outputTopics(), tracked);
+    }
+
+    /** Returns the topics whose writers commit their progress, upstream first. Partition counts do not affect them. */
+    Set<String> trackedTopics() {
+        return tracked;
+    }
+
+    boolean hasWatermark(String topic) {
+        return watermarked.contains(topic);
+    }
+
+    List<Writer> writers(String topic) {
+        return writers.get(topic);
+    }
+
+    /** Returns the partitions whose offsets a sample needs. */
+    Set<TopicPartition> partitions() {
+        return partitions;
+    }
+
+    /** A task with several outputs or a repartitioned input is never throttled: the slowest writer might wait for it. */
+    boolean mayThrottle(Writer writer) {
+        return flow(writer.task).outputTopics().size() == 1
+                && writer.inputs.stream().noneMatch(input -> writers.containsKey(input.topic()))
+                && isBufferedInMemory(writer.topic);
+    }
+
+    private boolean isBufferedInMemory(String topic) {
+        PlannedTask reader = readers.get(topic).get(0);
+        return flow(reader.id()).buffersInMemory()
+                || flow(reader.id()).outputTopics().stream()
+                        .anyMatch(next -> feeds(topic, next) && isBufferedInMemory(next));
+    }
+
+    private boolean feeds(String topic, String next) {
+        return writers.get(next).stream()
+                .flatMap(writer -> writer.inputs.stream())
+                .anyMatch(input -> input.topic().equals(topic));
+    }
+
+    /** A task that writes a repartition topic, with the input partitions whose records can reach that topic. */
+    record Writer(TaskId task, String topic, Set<TopicPartition> inputs) {}
+}

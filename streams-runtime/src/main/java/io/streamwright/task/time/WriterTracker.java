@@ -1,0 +1,141 @@
+package io.streamwright.task.time;
+
+import com.google.common.math.LongMath;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.time.UpstreamSample.WriterState;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows one upstream task from sample to sample, to tell whether it is idle or far ahead.
+ *
+ * <p>Idleness is proven from offsets, never from silence, so a task that is down, restoring or failing holds time back
+ * for as long as it has unread input.
+ *
+ * <p>Owner: the thread that takes a sample.
+ */
+final class WriterTracker {
+    private static final int MAX_HISTORY = 1_024;
+
+    private final WatermarkPlan.Writer writer;
+    private final long idleMs;
+    private final OutputProgress progress;
+
+    /** Record counts by the watermark that they were committed with. */
+    private final NavigableMap<Long, Long> recordsByWatermark = new TreeMap<>();
+
+    private boolean commitsProgress;
+    private boolean paused;
+    private long activity = -1;
+    private long quietSinceMs;
+    private long caughtUpAtMs = UpstreamSample.NEVER;
+    private @Nullable Target target;
+
+    WriterTracker(WatermarkPlan.Writer writer, long idleMs) {
+        this.writer = writer;
+        this.idleMs = idleMs;
+        this.progress = new OutputProgress(writer.topic());
+    }
+
+    /**
+     * Takes in a sample.
+     *
+     * @param positions the committed offsets, or else the start offsets
+     * @param upstream the states of the writers of this task's inputs, from the same sample
+     */
+    WriterState update(
+            long nowMs,
+            Map<TopicPartition, OffsetAndMetadata> positions,
+            Map<TopicPartition, Long> endOffsets,
+            Map<String, List<WriterState>> upstream) {
+        SavedTimes saved = new SavedTimes();
+        long inputTimeMs = CommittedTime.UNKNOWN;
+        long offsetSum = 0;
+        for (TopicPartition input : writer.inputs()) {
+            OffsetAndMetadata position = Objects.requireNonNull(positions.get(input));
+            CommittedTime time = CommittedTime.decode(position.metadata());
+            saved.merge(time.saved());
+            inputTimeMs = Math.max(inputTimeMs, time.partitionTime());
+            offsetSum += position.offset();
+        }
+        // Kafka Streams and older versions commit no progress. Their partition time stands in for it.
+        commitsProgress = progress.load(saved) || inputTimeMs == CommittedTime.UNKNOWN;
+        paused = OperatorClocks.isPaused(saved);
+        long newActivity = commitsProgress ? progress.records() : offsetSum;
+        if (newActivity != activity) {
+            activity = newActivity;
+            quietSinceMs = nowMs;
+        }
+        pursue(newTarget(nowMs, endOffsets, upstream), positions);
+        long idleAtMs = caughtUpAtMs >= LongMath.saturatedAdd(quietSinceMs, idleMs)
+                ? caughtUpAtMs - idleMs
+                : UpstreamSample.NEVER;
+        return new WriterState(
+                writer.task(),
+                commitsProgress ? progress.watermarkMs() : inputTimeMs,
+                progress.watermarkMs(),
+                progress.maxTimestamp(),
+                caughtUpAtMs,
+                idleAtMs);
+    }
+
+    private Target newTarget(
+            long nowMs, Map<TopicPartition, Long> endOffsets, Map<String, List<WriterState>> upstream) {
+        long sourcesAtMs = nowMs;
+        long watermarkMs = Long.MAX_VALUE;
+        for (TopicPartition input : writer.inputs()) {
+            List<WriterState> states = upstream.getOrDefault(input.topic(), List.of());
+            sourcesAtMs = states.stream().mapToLong(WriterState::caughtUpAtMs).reduce(sourcesAtMs, Math::min);
+            watermarkMs = Math.min(
+                    watermarkMs,
+                    states.stream().mapToLong(WriterState::watermarkMs).max().orElse(Long.MAX_VALUE));
+        }
+        return new Target(sourcesAtMs, endOffsets, watermarkMs);
+    }
+
+    /** A busy task never reaches the current end offsets, so a target stays until it is reached. */
+    private void pursue(Target newest, Map<TopicPartition, OffsetAndMetadata> positions) {
+        if (target == null) {
+            target = newest;
+        }
+        Target reached = hasReached(newest, positions) ? newest : target;
+        if (hasReached(reached, positions)) {
+            caughtUpAtMs = reached.sourcesAtMs;
+            target = newest;
+        }
+    }
+
+    private boolean hasReached(Target wanted, Map<TopicPartition, OffsetAndMetadata> positions) {
+        // A writer without progress may leave a final transaction marker uncommitted.
+        long slack = commitsProgress ? 0 : 1;
+        return !paused
+                && progress.inputWatermarkMs() >= wanted.watermarkMs
+                && writer.inputs().stream()
+                        .allMatch(input ->
+                                Objects.requireNonNull(positions.get(input)).offset() + slack
+                                        >= wanted.endOffsets.getOrDefault(input, Long.MAX_VALUE));
+    }
+
+    /** Returns about how many records the task has committed beyond a time. Call it once per sample. */
+    long recordsAheadOf(long timeMs) {
+        if (recordsByWatermark.size() == MAX_HISTORY) {
+            recordsByWatermark.pollLastEntry();
+        }
+        recordsByWatermark.put(progress.watermarkMs(), progress.records());
+        Long passedMs = recordsByWatermark.floorKey(timeMs);
+        if (passedMs != null) {
+            recordsByWatermark.headMap(passedMs).clear();
+        }
+        return progress.records() - recordsByWatermark.firstEntry().getValue();
+    }
+
+    /** The offsets and watermark that cover all source records of a sample time. */
+    private record Target(long sourcesAtMs, Map<TopicPartition, Long> endOffsets, long watermarkMs) {}
+}

@@ -1,0 +1,197 @@
+package io.streamwright.runtime;
+
+import static io.streamwright.runtime.AppHarness.LONG;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.io.Closer;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.errors.StreamsUncaughtExceptionHandler;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.log.Logs;
+import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.query.StateQueryRequest;
+import io.streamwright.query.VersionedKeyQuery;
+import io.streamwright.state.Stores;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The long form is {@code -Dwatermark.runs=10 -Dwatermark.outage.seconds=60}. */
+class WatermarkTest {
+    private static final int RUNS = Integer.getInteger("watermark.runs", 1);
+    private static final Duration OUTAGE = Duration.ofSeconds(Integer.getInteger("watermark.outage.seconds", 1));
+
+    /** The orders of all hours but the last, which stays open. */
+    private static final long IN_CLOSED_HOURS = 1_980;
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 4, 16})
+    void backlog_isCountedWhole(int partitions) throws IOException {
+        try (var harness = new AppHarness(directory, Logs.installed(), "embedded:" + directory.resolve("log"))) {
+            assertCountedWhole(harness, partitions, 1);
+        }
+    }
+
+    static Stream<Arguments> clusters() {
+        return RUNS == 1
+                ? Stream.of(Arguments.of(4, 3))
+                : Stream.of(1, 2, 4, 16)
+                        .flatMap(partitions -> Stream.of(Arguments.of(partitions, 1), Arguments.of(partitions, 3)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("clusters")
+    void backlogOnKafka_isCountedWhole(int partitions, int instances) throws IOException {
+        try (var harness =
+                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+            assertCountedWhole(harness, partitions, instances);
+        }
+    }
+
+    private void assertCountedWhole(AppHarness harness, int partitions, int instances) throws IOException {
+        for (int run = 0; run < RUNS; run++) {
+            Orders orders = Orders.create(harness, partitions);
+            try (Closer closer = Closer.create()) {
+                List<StreamsApp> apps = new ArrayList<>();
+                for (int instance = 0; instance < instances; instance++) {
+                    StreamsApp app = orders.start(
+                            false,
+                            "state.dir",
+                            directory.resolve("instance-" + instance).toString(),
+                            "consumer.heartbeat.interval.ms",
+                            "100");
+                    closer.register(app::close);
+                    apps.add(app);
+                }
+                await().atMost(LONG)
+                        .until(() -> apps.stream().allMatch(app -> app.state() == StreamsApp.State.RUNNING));
+                orders.write(0, Orders.COUNT);
+
+                await().atMost(LONG)
+                        .untilAsserted(() -> assertThat(orders.counted()).isEqualTo(Orders.COUNT));
+            }
+        }
+    }
+
+    @Test
+    void withoutWatermarks_theFastestTaskMakesOrdersLate() throws InterruptedException {
+        try (var harness = new AppHarness(directory)) {
+            Orders orders = Orders.create(harness, 4);
+            orders.write(0, Orders.COUNT);
+            try (StreamsApp app = orders.start(false, "watermarks.enabled", "false")) {
+                assertThat(app.awaitCaughtUp(LONG)).isTrue();
+                assertThat(orders.counted())
+                        .isLessThan(Orders.COUNT)
+                        .isEqualTo(Orders.COUNT - app.progress().droppedRecords());
+            }
+        }
+    }
+
+    @Test
+    void liveInput_closesEachHourWithoutWaitingForIdleness() {
+        try (var harness = new AppHarness(directory)) {
+            Orders orders = Orders.create(harness, 4);
+            try (StreamsApp app = orders.start(true, "watermark.idle.ms", "3600000")) {
+                orders.write(0, 40);
+                for (int hour = 1; hour <= 5; hour++) {
+                    orders.write(hour * 60 - 20, hour * 60 + 40);
+                    await().atMost(LONG).until(orders::counted, Long.valueOf(hour * 60L)::equals);
+                }
+            }
+        }
+    }
+
+    @Test
+    void backlogAfterAnIdleShutdown_isCountedWhole() throws InterruptedException {
+        try (var harness = new AppHarness(directory)) {
+            Orders orders = Orders.create(harness, 4);
+            for (int from : List.of(0, Orders.COUNT / 2)) {
+                orders.write(from, from + Orders.COUNT / 2);
+                try (StreamsApp app = orders.start(true, "watermark.idle.ms", "0")) {
+                    assertThat(app.awaitCaughtUp(LONG)).isTrue();
+                }
+            }
+            assertThat(orders.counted()).isEqualTo(IN_CLOSED_HOURS);
+        }
+    }
+
+    @Test
+    void failingTask_holdsTimeBackBeyondTheIdleTime() throws InterruptedException {
+        try (var harness = new AppHarness(directory)) {
+            Orders orders = Orders.create(harness, 4);
+            orders.write(0, Orders.COUNT);
+            var failing = new AtomicBoolean(true);
+            try (StreamsApp app = orders.app(
+                    true,
+                    (order, customer) -> failIf(failing.get() && order.equals("order-0")),
+                    "watermark.idle.ms",
+                    "0")) {
+                retryFailures(app);
+                await().atMost(LONG).until(() -> app.progress().records() > Orders.COUNT);
+                await().during(OUTAGE).atMost(LONG.plus(OUTAGE)).until(() -> orders.counted() == 0);
+
+                failing.set(false);
+
+                assertThat(app.awaitCaughtUp(LONG)).isTrue();
+                assertThat(orders.counted()).isEqualTo(IN_CLOSED_HOURS);
+            }
+        }
+    }
+
+    @Test
+    void versionedTable_keepsVersionsAheadOfTheWatermark_alsoInARestore() throws InterruptedException {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .selectKey((key, value) -> value)
+                .toTable(Materialized.<String, String>as(
+                        Stores.persistentVersionedKeyValueStore("rows", Duration.ofMillis(1))));
+        Topology topology = builder.build();
+        try (var harness = new AppHarness(directory)) {
+            harness.createTopic("in", 4);
+            harness.write(
+                    "in", IntStream.range(0, 400).mapToObj(String::valueOf).toArray(String[]::new));
+            for (int start = 0; start < 2; start++) {
+                try (StreamsApp app = harness.app(topology, harness.settings("watermark.idle.ms", "0"))) {
+                    app.cleanUp();
+                    app.start();
+                    assertThat(app.awaitCaughtUp(LONG)).isTrue();
+                    for (int value = 1; value < 400; value += 2) {
+                        assertThat(app.query(StateQueryRequest.inStore("rows")
+                                                .withQuery(VersionedKeyQuery.withKey(String.valueOf(value))))
+                                        .getOnlyPartitionResult())
+                                .as("row %d", value)
+                                .isNotNull();
+                    }
+                }
+            }
+        }
+    }
+
+    private static void failIf(boolean fails) {
+        if (fails) {
+            throw new IllegalStateException("injected");
+        }
+    }
+
+    private static void retryFailures(StreamsApp app) {
+        app.setUncaughtExceptionHandler(
+                failure -> StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse.REPLACE_THREAD);
+        app.start();
+    }
+}

@@ -1,0 +1,224 @@
+package io.streamwright.task.time;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.Maps;
+import com.google.common.reflect.Reflection;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.assign.PlannedTask;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.LogTopics;
+import io.streamwright.loop.Clock;
+import io.streamwright.processor.TaskId;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.topology.Blueprint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two source tasks write a repartition topic. The test sets their offsets and the clock. */
+class UpstreamMonitorTest implements Clock {
+    private static final long IDLE_MS = 1_000;
+    private static final TopicPartition SHUFFLED = new TopicPartition("app-shuffle-repartition", 0);
+
+    private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
+    private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
+    private final InputQueue queue = new InputQueue(SHUFFLED, null);
+    private final InputWatermark watermark = new InputWatermark(List.of(queue), 0, new SavedTimes());
+
+    private Blueprint topology;
+    private List<PlannedTask> tasks;
+    private UpstreamMonitor monitor;
+    private RuntimeException failure;
+    private long nowMs;
+
+    @BeforeEach
+    void createMonitor() {
+        var builder = new StreamsBuilder();
+        builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()).withName("source"))
+                .groupBy((key, value) -> value, Grouped.with("shuffle", Serdes.String(), Serdes.String()))
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(1)))
+                .count()
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
+        topology = builder.build()
+                .blueprint(new StreamsConfig(Map.of("application.id", "app", "bootstrap.servers", "memory:unused")));
+        planSources(2);
+        monitor = new UpstreamMonitor(
+                topology,
+                () -> tasks,
+                "app",
+                new TimeSettings(true, IDLE_MS, -1, -1, null),
+                topics(),
+                this,
+                Runnable::run);
+    }
+
+    @Test
+    void watermark_isTheSlowestWriter_onceItsRecordsAreConsumed() {
+        commit(0, 1, 900);
+        commit(1, 1, 300);
+        endOffsets.put(SHUFFLED, 4L);
+        assertThat(watermarkAfter(0)).isEqualTo(-1);
+
+        queue.reset(4, 900);
+
+        assertThat(watermarkAfter(1)).isEqualTo(300);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void emptyOrEndedPartition_holdsTimeBackForExactlyTheIdleTime(boolean hadRecords) {
+        commit(0, 1, 900);
+        if (hadRecords) {
+            commit(1, 1, 300);
+        }
+        watermarkAfter(0);
+
+        assertThat(watermarkAfter(IDLE_MS - 100)).isEqualTo(hadRecords ? 300 : -1);
+        assertThat(watermarkAfter(100)).isEqualTo(900);
+    }
+
+    @Test
+    void idleWriterThatGetsInput_holdsTimeBackAgainUntilItCommits() {
+        commit(0, 1, 900);
+        watermarkAfter(0);
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
+
+        commit(0, 2, 5_000);
+        endOffsets.put(source(1), 1L);
+        watermarkAfter(IDLE_MS);
+
+        assertThat(watermarkAfter(3_600_000)).isEqualTo(900);
+        commit(1, 1, 2_000);
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(2_000);
+    }
+
+    @Test
+    void newPartition_holdsTimeBackWithoutMovingItBackwards() {
+        commit(0, 1, 900);
+        commit(1, 1, 900);
+        watermarkAfter(0);
+
+        planSources(3);
+        endOffsets.put(source(2), 1L);
+        commit(0, 2, 5_000);
+        commit(1, 2, 5_000);
+
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
+    }
+
+    @Test
+    void writerWithoutProgress_countsWithItsPartitionTime_andBecomesIdleBeforeAMarker() {
+        commit(0, 1, 900);
+        committed.put(source(1), new OffsetAndMetadata(5, new CommittedTime(300, Map.of()).encode()));
+        endOffsets.put(source(1), 6L);
+
+        assertThat(watermarkAfter(0)).isEqualTo(300);
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
+    }
+
+    @Test
+    void writerFarAheadOfASuppression_isThrottledUntilTheSlowestFollows() {
+        endOffsets.put(source(1), 1L);
+        watermarkAfter(0);
+        commit(0, 150_000, 900);
+        watermarkAfter(IDLE_MS);
+        assertThat(monitor.latest(nowMs).throttled()).containsExactly(new TaskId(0, 0));
+
+        commit(1, 1, 900);
+        watermarkAfter(IDLE_MS);
+
+        assertThat(monitor.latest(nowMs).throttled()).isEmpty();
+    }
+
+    @Test
+    void failedSample_holdsTimeIfRetriable_andOtherwiseFailsTheTask() {
+        commit(0, 1, 900);
+        watermarkAfter(0);
+        failure = new TimeoutException("no broker");
+        assertThat(watermarkAfter(10 * IDLE_MS)).isEqualTo(-1);
+
+        failure = new GroupAuthorizationException("denied");
+
+        assertThatThrownBy(() -> watermarkAfter(IDLE_MS)).hasCause(failure);
+    }
+
+    private long watermarkAfter(long elapsedMs) {
+        nowMs += elapsedMs;
+        watermark.update(monitor.latest(nowMs));
+        watermark.advance();
+        return watermark.limitMs(0);
+    }
+
+    private void commit(int partition, long records, long timestamp) {
+        var progress = new OutputProgress(SHUFFLED.topic());
+        LongStream.range(0, records).forEach(record -> progress.written(timestamp));
+        progress.advance(0, SavedTimes.NONE, Long.MAX_VALUE);
+        var saved = new SavedTimes();
+        progress.save(saved);
+        committed.put(
+                source(partition),
+                new OffsetAndMetadata(records, new CommittedTime(timestamp, Map.of(), saved).encode()));
+        endOffsets.put(source(partition), records);
+    }
+
+    private void planSources(int partitions) {
+        tasks = new ArrayList<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            tasks.add(new PlannedTask(
+                    new TaskId(0, partition), topology.subTopologies().get(0), Map.of(source(partition), "source")));
+        }
+        tasks.add(new PlannedTask(
+                new TaskId(1, 0), topology.subTopologies().get(1), Map.of(SHUFFLED, "shuffle-repartition-source")));
+    }
+
+    private static TopicPartition source(int partition) {
+        return new TopicPartition("in", partition);
+    }
+
+    private LogTopics topics() {
+        return Reflection.newProxy(LogTopics.class, (proxy, method, arguments) -> {
+            if (failure != null) {
+                throw failure;
+            }
+            return switch (method.getName()) {
+                case "lastCommittedOffsets" -> committed;
+                case "startOffsets" -> Maps.toMap((Collection<?>) arguments[0], partition -> 0L);
+                case "endOffsets" ->
+                    Maps.toMap((Collection<?>) arguments[0], partition -> endOffsets.getOrDefault(partition, 0L));
+                default -> throw new UnsupportedOperationException(method.getName());
+            };
+        });
+    }
+
+    @Override
+    public long nowMs() {
+        return nowMs;
+    }
+
+    @Override
+    public long nanoTime() {
+        return TimeUnit.MILLISECONDS.toNanos(nowMs);
+    }
+}

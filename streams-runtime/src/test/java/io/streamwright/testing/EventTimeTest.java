@@ -1,0 +1,201 @@
+package io.streamwright.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.streamwright.KeyValue;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.kstream.Named;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.task.time.FutureTimestamps;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.TransactionAbortableException;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Idle sources, absurd timestamps and late records. */
+class EventTimeTest {
+    private static final long NOW_MS = 1_800_000_000_000L;
+
+    private TopologyTestDriver driver;
+
+    @AfterEach
+    void close() {
+        driver.close();
+    }
+
+    @Test
+    void idleSource_keepsTheLastWindowOpenByDefault() {
+        start(1);
+        pipe("a", NOW_MS);
+        driver.advanceWallClockTime(Duration.ofDays(1));
+        assertThat(finals()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void idleAdvance_closesTheLastWindowOnce_andKeepsItClosed(int partitions) {
+        start(partitions, "source.idle.advance.ms", "5000");
+        pipe("a", NOW_MS);
+        driver.advanceWallClockTime(ofSeconds(64));
+        assertThat(finals()).isEmpty();
+        driver.advanceWallClockTime(ofSeconds(1));
+        assertThat(finals()).containsExactly("a=1");
+
+        driver.crash();
+        driver.restart();
+        pipe("a", NOW_MS + 1);
+        driver.advanceWallClockTime(Duration.ofMinutes(10));
+
+        assertThat(finals()).isEmpty();
+        assertThat(drops("late")).isEqualTo(1);
+    }
+
+    @Test
+    void idleAdvance_doesNotCountDowntime() {
+        start(1, "source.idle.advance.ms", "5000");
+        pipe("a", NOW_MS);
+        driver.crash();
+        driver.advanceWallClockTime(Duration.ofDays(1));
+        driver.restart();
+        pipe("a", NOW_MS + 1);
+        driver.advanceWallClockTime(ofSeconds(65));
+
+        assertThat(finals()).containsExactly("a=2");
+    }
+
+    @Test
+    void timestampInMicroseconds_isNamedInOneWarning() {
+        start(1);
+        List<String> warnings = Warnings.of(FutureTimestamps.class, () -> {
+            pipe("a", NOW_MS);
+            pipe("a", NOW_MS * 1_000);
+            pipe("a", NOW_MS * 1_001);
+        });
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains("topic=in partition=0 offset=", "timestamp " + NOW_MS * 1_000, "max.timestamp.ahead.ms");
+    }
+
+    @Test
+    void timestampBeyondTheLimit_goesToTheHandlerAndDoesNotMoveTime() {
+        start(
+                1,
+                "max.timestamp.ahead.ms",
+                "60000",
+                "processing.exception.handler",
+                LogAndContinueProcessingExceptionHandler.class.getName(),
+                "errors.dead.letter.queue.topic.name",
+                "rejected");
+        pipe("absurd", NOW_MS * 1_000);
+        driver.crash();
+        driver.restart();
+        pipe("a", NOW_MS);
+        pipe("b", NOW_MS + 60_000);
+
+        assertThat(finals()).containsExactly("a=1");
+        assertThat(topic("rejected").readValuesToList()).containsExactly("absurd");
+    }
+
+    @Test
+    void timestampBeyondTheLimit_stopsTheTaskWithTheDefaultHandler() {
+        start(1, "max.timestamp.ahead.ms", "60000");
+        assertThatThrownBy(() -> pipe("a", NOW_MS + 60_001)).hasMessageContaining("max.timestamp.ahead.ms=60000");
+    }
+
+    @Test
+    void lateRecord_isWrittenToItsTopicInTheTransaction() {
+        start(1, "late.records.topic", "late");
+        pipe("a", NOW_MS + 60_000);
+        driver.faults()
+                .at(LogCall.COMMIT)
+                .ofWriter("app-1_0")
+                .fail(() -> new TransactionAbortableException("injected"));
+        pipe("b", NOW_MS);
+
+        assertThat(drops("late")).as("processed twice").isEqualTo(2);
+        assertThat(topic("late").readRecordsToList()).singleElement().satisfies(letter -> {
+            assertThat(letter.value()).isEqualTo("b");
+            assertThat(letter.timestamp()).isEqualTo(NOW_MS);
+            assertThat(new String(
+                            letter.headers()
+                                    .lastHeader("__streams.errors.message")
+                                    .value(),
+                            UTF_8))
+                    .contains("late at count", "is closed");
+        });
+    }
+
+    @Test
+    void manyLateRecords_areAllCountedAndRarelyLogged() throws ClassNotFoundException {
+        start(1);
+        pipe("a", NOW_MS + 60_000);
+        List<String> warnings = Warnings.of(
+                Class.forName("io.streamwright.dsl.operator.window.WindowRows"),
+                () -> IntStream.range(0, 200).forEach(any -> pipe("b", NOW_MS)));
+
+        assertThat(drops("late")).isEqualTo(200);
+        assertThat(warnings).hasSize(5).allSatisfy(line -> assertThat(line).contains("raise the grace period"));
+    }
+
+    private void start(int partitions, String... more) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .groupBy((key, value) -> value)
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(ofSeconds(60)))
+                .count(Named.as("count"))
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                .toStream()
+                .map((window, count) -> KeyValue.pair("", window.key() + "=" + count))
+                .to("out");
+        var settings = new Properties();
+        settings.put("application.id", "app");
+        settings.put("default.key.serde", Serdes.StringSerde.class);
+        settings.put("default.value.serde", Serdes.StringSerde.class);
+        for (int index = 0; index < more.length; index += 2) {
+            settings.put(more[index], more[index + 1]);
+        }
+        driver = new TopologyTestDriver(
+                builder.build(), settings, Instant.ofEpochMilli(NOW_MS), Map.of("in", partitions));
+    }
+
+    private void pipe(String value, long timestamp) {
+        driver.createInputTopic("in", new StringSerializer(), new StringSerializer())
+                .pipeInput("key", value, timestamp);
+    }
+
+    private List<String> finals() {
+        return topic("out").readValuesToList();
+    }
+
+    private TestOutputTopic<String, String> topic(String name) {
+        return driver.createOutputTopic(name, new StringDeserializer(), new StringDeserializer());
+    }
+
+    private double drops(String reason) {
+        return driver.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals("operator-drops-total")
+                        && metric.metricName()
+                                .tags()
+                                .entrySet()
+                                .containsAll(Map.of("reason", reason, "processor-node-id", "count")
+                                        .entrySet()))
+                .mapToDouble(metric -> (double) metric.metricValue())
+                .sum();
+    }
+}
