@@ -7,6 +7,7 @@ import io.streamwright.benchmarks.trial.Latency;
 import io.streamwright.benchmarks.trial.Throughput;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.examples.Console;
+import io.streamwright.transaction.Recovery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -67,6 +68,7 @@ final class Suite {
                 latency(workload, engines, 10);
             }
             case RECOVERY -> recovery(engines, input);
+            case WATERMARKS -> watermarks(engines, input);
         }
     }
 
@@ -152,6 +154,29 @@ final class Suite {
                 .ratio("p50 vs ks-tuned", Engine.KS_TUNED::equals, Latency::p50Ms)
                 .ratio("p99 vs ks-tuned", Engine.KS_TUNED::equals, Latency::p99Ms)
                 .print(console);
+    }
+
+    /** Compares windows behind a repartition with and without watermarks. */
+    private void watermarks(List<Engine> engines, Function<Engine, Input> input)
+            throws IOException, InterruptedException {
+        // This order cancels a steady drift of the machine and the broker.
+        for (String enabled : List.of("true", "false", "false", "true")) {
+            Map<String, String> settings = Map.of(EngineSettings.REPARTITION, "true", "watermarks.enabled", enabled);
+            Results<Throughput> rates = repeat(engines, Trial.Mode.REHEARSED, input, settings, this::measureThroughput);
+            Results<Latency> latencies = repeat(
+                    engines,
+                    Trial.Mode.LATENCY,
+                    engine -> Workload.LATENCY
+                            .input(engine)
+                            .withRecords(Latency.inputRecords(rate(engine), testbed.seconds())),
+                    settings,
+                    this::measureLatency);
+            new Table<>("watermarks.enabled=" + enabled, latencies)
+                    .column("records/s", "%,.0f", engine -> rates.median(engine, Throughput::recordsPerSecond))
+                    .median("p50 ms", "%.0f", Latency::p50Ms)
+                    .median("p99 ms", "%.0f", Latency::p99Ms)
+                    .print(console);
+        }
     }
 
     private static int rate(Engine engine) {

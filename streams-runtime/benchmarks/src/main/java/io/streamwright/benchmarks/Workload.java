@@ -20,7 +20,8 @@ enum Workload {
     TENFOLD_INPUT,
     LATENCY,
     LATENCY_64,
-    RECOVERY;
+    RECOVERY,
+    WATERMARKS;
 
     static final List<Workload> QUICK = List.of(PASS_THROUGH, WORD_COUNT, SUM, JOIN);
     private static final int MILLION = 1_000_000;
@@ -36,6 +37,7 @@ enum Workload {
             case PARTITIONS_64, LATENCY_64 -> new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
             case JOIN -> new Input(Pipeline.JOIN, (embedded ? 12 : 8) * MILLION, 4, 0);
             case JSON -> new Input(Pipeline.JSON, 4 * MILLION, 4, 0);
+            case WATERMARKS -> new Input(Pipeline.JSON, MILLION, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
         };
     }
@@ -53,10 +55,10 @@ enum Workload {
                     case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
-                    case TENFOLD_INPUT -> Set.<Engine>of();
+                    case TENFOLD_INPUT, WATERMARKS -> Set.<Engine>of();
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
                 });
-        if (this == TENFOLD_INPUT || this == LATENCY_64) {
+        if (this == TENFOLD_INPUT || this == LATENCY_64 || this == WATERMARKS) {
             engines.remove(Engine.STREAMWRIGHT_EMBEDDED);
         }
         return engines;
@@ -68,6 +70,7 @@ enum Workload {
             case WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64, TENFOLD_INPUT ->
                 engine != Engine.PLAIN_CLIENTS;
             case LATENCY, LATENCY_64 -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
+            case WATERMARKS -> engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
             case RECOVERY -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };
     }

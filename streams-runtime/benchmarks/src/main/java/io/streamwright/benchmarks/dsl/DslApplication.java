@@ -7,18 +7,23 @@ import io.streamwright.benchmarks.data.Json;
 import io.streamwright.benchmarks.data.Lines;
 import io.streamwright.benchmarks.data.Orders;
 import io.streamwright.benchmarks.data.Payloads;
+import io.streamwright.benchmarks.trial.EngineSettings;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.benchmarks.trial.TrialMain;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.JoinWindows;
+import io.streamwright.kstream.KGroupedStream;
+import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.StreamJoined;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.runtime.StreamsApp;
+import java.time.Duration;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
@@ -28,6 +33,7 @@ public final class DslApplication {
     private static final Serde<Long> LONG = Serdes.Long();
     private static final Serde<String> STRING = Serdes.String();
     private static final Serde<byte[]> BYTES = Serdes.ByteArray();
+    private static final TimeWindows ONE_WINDOW = TimeWindows.ofSizeWithNoGrace(Duration.ofDays(100_000));
 
     private DslApplication() {}
 
@@ -68,11 +74,25 @@ public final class DslApplication {
     }
 
     private static <K> void sum(StreamsBuilder builder, Trial trial, Serde<K> keys) {
-        builder.stream(trial.inputTopic(), Consumed.with(keys, LONG))
-                .groupByKey()
-                .aggregate(() -> 0L, (key, amount, sum) -> Amounts.add(sum, amount), Materialized.with(keys, LONG))
-                .toStream()
-                .to(trial.outputTopic(), Produced.with(keys, LONG));
+        KGroupedStream<K, Long> amounts =
+                grouped(builder.stream(trial.inputTopic(), Consumed.with(keys, LONG)), Grouped.with(keys, LONG), trial);
+        Aggregator<K, Long, Long> add = (key, amount, sum) -> Amounts.add(sum, amount);
+        KStream<K, Long> sums = repartitions(trial)
+                ? amounts.windowedBy(ONE_WINDOW)
+                        .aggregate(() -> 0L, add, Materialized.with(keys, LONG))
+                        .toStream((window, sum) -> window.key())
+                : amounts.aggregate(() -> 0L, add, Materialized.with(keys, LONG))
+                        .toStream();
+        sums.to(trial.outputTopic(), Produced.with(keys, LONG));
+    }
+
+    /** The key stays the same, so the output is correct with and without watermarks. */
+    private static <K, V> KGroupedStream<K, V> grouped(KStream<K, V> stream, Grouped<K, V> serdes, Trial trial) {
+        return repartitions(trial) ? stream.groupBy((key, value) -> key, serdes) : stream.groupByKey(serdes);
+    }
+
+    private static boolean repartitions(Trial trial) {
+        return trial.settings().containsKey(EngineSettings.REPARTITION);
     }
 
     private static void join(StreamsBuilder builder, Trial trial) {
@@ -89,9 +109,10 @@ public final class DslApplication {
         Serde<Orders.Totals> totals = Json.serde(Orders.Totals.class);
         KTable<Long, Orders.Customer> customers =
                 builder.table(trial.secondInputTopic(), Consumed.with(LONG, Json.serde(Orders.Customer.class)));
-        builder.stream(trial.inputTopic(), Consumed.with(LONG, Json.serde(Orders.Order.class)))
-                .join(customers, Orders.Order::soldTo)
-                .groupByKey(Grouped.with(LONG, Json.serde(Orders.Sale.class)))
+        KStream<Long, Orders.Sale> sales = builder.stream(
+                        trial.inputTopic(), Consumed.with(LONG, Json.serde(Orders.Order.class)))
+                .join(customers, Orders.Order::soldTo);
+        grouped(sales, Grouped.with(LONG, Json.serde(Orders.Sale.class)), trial)
                 .windowedBy(TimeWindows.ofSizeAndGrace(Orders.WINDOW, Orders.GRACE))
                 .aggregate(
                         () -> Orders.Totals.NONE,

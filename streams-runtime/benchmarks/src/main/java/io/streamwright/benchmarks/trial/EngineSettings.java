@@ -7,6 +7,10 @@ import java.util.Properties;
 /** The settings in which the engines differ from their defaults. */
 public final class EngineSettings {
     public static final String STATE_BUDGET = "state.memory.max.bytes";
+
+    /** Not an engine setting: puts a repartition and a window before the aggregate of the sum and the JSON pipeline. */
+    public static final String REPARTITION = "benchmark.repartition";
+
     public static final Map<String, String> TUNED_PRODUCER = Map.of("batch.size", "262144", "linger.ms", "100");
     public static final Map<String, String> TUNED_CONSUMER = Map.of("max.poll.records", "5000");
 
@@ -42,6 +46,7 @@ public final class EngineSettings {
             settings.setProperty("rocksdb.config.setter", SharedRocksDbMemory.class.getName());
         }
         settings.putAll(trial.settings());
+        settings.remove(REPARTITION);
         return settings;
     }
 
