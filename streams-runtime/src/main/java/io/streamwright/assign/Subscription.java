@@ -19,6 +19,9 @@ public final class Subscription {
     /** Ends the name of an application's deployment record. Reset tools, including Kafka's, take it for an internal topic. */
     public static final String DEPLOYMENT_TOPIC_SUFFIX = "-streamwright-deployment-changelog";
 
+    /** Begins the names of the library's other topics, such as the positions of topic writers. */
+    private static final String RESERVED_PREFIX = "__streamwright-";
+
     private final Set<String> namedTopics = new LinkedHashSet<>();
     private final Set<String> internalTopics = new LinkedHashSet<>();
     private final List<Pattern> patterns = new ArrayList<>();
@@ -44,13 +47,13 @@ public final class Subscription {
         return List.copyOf(patterns);
     }
 
-    /** Returns the topics that match a source pattern now, except the application's internal topics and deployment records. */
+    /** Returns the topics that match a source pattern now, except the application's internal topics and the library's own. */
     public Set<String> matching(LogTopics topics) {
         if (patterns.isEmpty()) {
             return Set.of();
         }
         return topics.names().stream()
-                .filter(name -> !internalTopics.contains(name) && !name.endsWith(DEPLOYMENT_TOPIC_SUFFIX))
+                .filter(name -> !internalTopics.contains(name) && !name.endsWith(DEPLOYMENT_TOPIC_SUFFIX) && !name.startsWith(RESERVED_PREFIX))
                 .filter(name -> patterns.stream()
                         .anyMatch(pattern -> pattern.matcher(name).matches()))
                 .collect(Collectors.toUnmodifiableSet());
