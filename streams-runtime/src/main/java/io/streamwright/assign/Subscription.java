@@ -53,7 +53,9 @@ public final class Subscription {
             return Set.of();
         }
         return topics.names().stream()
-                .filter(name -> !internalTopics.contains(name) && !name.endsWith(DEPLOYMENT_TOPIC_SUFFIX) && !name.startsWith(RESERVED_PREFIX))
+                .filter(name -> !internalTopics.contains(name)
+                        && !name.endsWith(DEPLOYMENT_TOPIC_SUFFIX)
+                        && !name.startsWith(RESERVED_PREFIX))
                 .filter(name -> patterns.stream()
                         .anyMatch(pattern -> pattern.matcher(name).matches()))
                 .collect(Collectors.toUnmodifiableSet());

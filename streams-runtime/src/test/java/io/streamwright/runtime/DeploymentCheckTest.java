@@ -40,6 +40,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -330,6 +333,30 @@ final class DeploymentCheckTest {
             assertThat(AppHarness.awaitFailure(refused)).hasMessageContaining("cannot join");
         }
         assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(1);
+    }
+
+    @Test
+    void instancesStartTogetherOnKafka_allRunAndTheStoreIsRecorded() throws Exception {
+        useKafka();
+        List<StreamsApp> apps = Stream.of("a", "b", "c")
+                .map(client -> harness.app(
+                        topology(plain()),
+                        harness.settings(onEmptyDisk("client.id", client, "consumer.heartbeat.interval.ms", "200"))))
+                .toList();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<Object> start : threads.invokeAll(
+                    apps.stream().map(app -> Executors.callable(app::start)).toList())) {
+                start.get();
+            }
+            for (StreamsApp app : apps) {
+                assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            }
+        } finally {
+            threads.shutdown();
+            apps.forEach(StreamsApp::close);
+        }
+        assertRefused(topology(windowed(MINUTES)), "was a key-value store");
     }
 
     private void useKafka() {

@@ -58,8 +58,8 @@ final class MatchingTopicsTest {
     @Test
     void patternThatMatchesInternalTopics_doesNotReadThem() throws InterruptedException {
         harness.createTopic("__streamwright-positions-in-1", 1);
-harness.write("__streamwright-positions-in-1", "writer", "position");
-concatenate(".*(in|app)-.*");
+        harness.write("__streamwright-positions-in-1", "writer", "position");
+        concatenate(".*(in|app)-.*");
 
         whileRunning(() -> {
             harness.createTopic("in-2", 1);

@@ -8,12 +8,11 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.scan.CommittedScan;
 import io.streamwright.loop.Clock;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -38,10 +37,8 @@ public final class DeploymentTopic {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentTopic.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration POLL = Duration.ofMillis(100);
 
     private final LogClient log;
-
     private final Clock clock;
     private final TopicPartition partition;
 
@@ -74,25 +71,12 @@ public final class DeploymentTopic {
         if (!exists()) {
             return stores;
         }
-        Set<TopicPartition> partitions = Set.of(partition);
-        long start =
-                Objects.requireNonNull(log.topics().startOffsets(partitions).get(partition));
-        long end = Objects.requireNonNull(log.topics().stableOffsets(partitions).get(partition));
-        if (start >= end) {
-            return stores;
-        }
-        try (LogReader reader = log.openReader(ReaderOptions.DEFAULT.with(ReaderOptions.Purpose.RESTORE))) {
-            reader.assign(partitions);
-            reader.seek(partition, start);
-            long startNanos = clock.nanoTime();
-            while (reader.position(partition) < end) {
-                if (clock.nanoTime() - startNanos > TIMEOUT.toNanos()) {
-                    throw new TimeoutException(
-                            "topic " + name() + " was not read to offset " + end + " within " + TIMEOUT);
-                }
-                reader.poll(POLL).forEach(fetched -> fetched.records().forEach(record -> apply(record, stores)));
-            }
-        }
+        long end = Objects.requireNonNull(
+                log.topics().stableOffsets(Set.of(partition)).get(partition));
+        CommittedScan.scan(log, partition, end, record -> {
+            apply(record, stores);
+            return true;
+        });
         return stores;
     }
 

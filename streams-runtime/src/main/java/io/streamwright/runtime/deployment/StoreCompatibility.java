@@ -115,18 +115,21 @@ final class StoreCompatibility {
     /** Returns whether a source topic still has all records from which the store was built. */
     private boolean isComplete(String source, StoreRecord before) {
         return before.inputs().containsKey(source)
-                && topics.startOffsets(partitionsOf(source)).values().stream()
-                        .allMatch(offset -> offset == 0);
+                && topics.startOffsets(partitionsOf(source)).values().stream().allMatch(offset -> offset == 0);
     }
 
     /** Tasks commit their stream time as offset metadata, here and in Kafka Streams. Tools that reset offsets commit none. */
     private boolean hasProcessed(Set<String> sources) {
-        return Maps.filterKeys(topics.lastCommittedOffsets(applicationId), input -> sources.contains(input.topic())).values().stream()
+        return Maps.filterKeys(topics.lastCommittedOffsets(applicationId), input -> sources.contains(input.topic()))
+                .values()
+                .stream()
                 .anyMatch(committed ->
                         committed.offset() > 0 && !committed.metadata().isEmpty());
     }
 
     private List<TopicPartition> partitionsOf(String topic) {
-return IntStream.range(0, inputs.getOrDefault(topic, 0)).mapToObj(partition -> new TopicPartition(topic, partition)).toList();
+        return IntStream.range(0, inputs.getOrDefault(topic, 0))
+                .mapToObj(partition -> new TopicPartition(topic, partition))
+                .toList();
     }
 }
