@@ -12,6 +12,7 @@ import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,11 @@ record RuntimeSettings(
                 Jitter.aFifth());
     }
 
+    private static boolean hasOffsetReset(StreamsConfig config) {
+        return Stream.of("", StreamsConfig.CONSUMER_PREFIX, StreamsConfig.MAIN_CONSUMER_PREFIX)
+                .anyMatch(prefix -> config.originals().containsKey(prefix + "auto.offset.reset"));
+    }
+
     /** Returns these settings with another handler of transaction errors. */
     RuntimeSettings with(TransactionErrorHandler handler) {
         return new RuntimeSettings(
@@ -74,9 +80,7 @@ record RuntimeSettings(
                         config.getLong(StreamsConfig.POLL_MS_CONFIG),
                         config.getLong(StreamsConfig.REPARTITION_PURGE_INTERVAL_MS_CONFIG),
                         errorRules(config)),
-                config.originals().containsKey(StreamsConfig.consumerPrefix("auto.offset.reset"))
-                        ? config.defaultOffsetReset()
-                        : null,
+                hasOffsetReset(config) ? config.defaultOffsetReset() : null,
                 config::defaultKeySerde,
                 config::defaultValueSerde,
                 new TaskSettings(

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Case C073: the committed offset is not on the log any more. */
 class LostInputTest {
@@ -47,9 +49,10 @@ class LostInputTest {
         assertThat(harness.read("out")).containsExactly("a=1@0");
     }
 
-    @Test
-    void withAPolicy_theTaskGoesOnBehindTheGap() throws InterruptedException {
-        harness.runToEnd(copy(), "consumer.auto.offset.reset", "earliest");
+    @ParameterizedTest
+    @ValueSource(strings = {"", "consumer.", "main.consumer."})
+    void withAPolicy_theTaskGoesOnBehindTheGap(String prefix) throws InterruptedException {
+        harness.runToEnd(copy(), prefix + "auto.offset.reset", "earliest");
 
         assertThat(harness.read("out")).containsExactly("a=1@0", "d=4@2");
     }
