@@ -78,17 +78,21 @@ final class RandomStreams {
                         List.of(from),
                         from.stream.mapValues(UserCode::map),
                         events.map(event -> new Event(event.key(), UserCode.map(event.value()), event.timestamp())));
-            case 2, 3 ->
-                add(
-                        "selectKey",
-                        List.of(from),
-                        from.stream.selectKey(UserCode::rekey),
-                        events.map(event -> new Event(
-                                UserCode.rekey(event.key(), event.value()), event.value(), event.timestamp())),
-                        Trait.REKEYED);
-            case 4, 5, 6 -> merge(from, other);
+            case 2 -> rekey(from);
+            case 3, 4, 5, 6 -> merge(from, other);
             default -> join(from, other);
         }
+    }
+
+    void rekey(Node from) {
+        add(
+                "selectKey",
+                List.of(from),
+                from.stream.selectKey(UserCode::rekey),
+                from.expected.stream()
+                        .map(event -> new Event(
+                                UserCode.rekey(event.key(), event.value()), event.value(), event.timestamp())),
+                Trait.REKEYED);
     }
 
     private void merge(Node one, Node other) {

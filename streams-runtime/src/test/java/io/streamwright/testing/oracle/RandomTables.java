@@ -68,7 +68,7 @@ final class RandomTables {
         return nodes;
     }
 
-    /** Returns the number of operators that hold results until stream time advances. */
+    /** Returns an upper bound for the operators on one path that hold results until stream time advances. */
     int delays() {
         return delays;
     }
@@ -84,7 +84,7 @@ final class RandomTables {
 
     /** Aggregates a stream, or two in a cogroup, into a mutable sum. */
     void aggregate(boolean prefersWindows) {
-        RandomStreams.Node one = dice.pick(streams.nodes());
+        RandomStreams.Node one = dice.pickRecent(streams.nodes());
         boolean cogroups = dice.oneIn(5);
         RandomStreams.Node other = cogroups ? dice.pick(streams.nodes()) : one;
         List<Event> events = cogroups
@@ -121,8 +121,19 @@ final class RandomTables {
                 onClose ? Kind.FINAL : Kind.CLOSING);
     }
 
-    void grow() {
-        Node from = dice.pickRecent(nodes);
+    /** Suppresses about half of the windowed tables until their windows close. */
+    void addFinalResults() {
+        List<Node> chosen = nodes.stream()
+                .filter(node -> node.kind == Kind.CLOSING && dice.oneIn(2))
+                .toList();
+        chosen.forEach(this::suppressUntilClosed);
+        delays += chosen.isEmpty() ? 0 : 1;
+    }
+
+    void grow(boolean prefersWindows) {
+        List<Node> windowed =
+                nodes.stream().filter(node -> node.kind != Kind.UNWINDOWED).toList();
+        Node from = dice.pickRecent(prefersWindows && !windowed.isEmpty() ? windowed : nodes);
         switch (dice.between(0, 11)) {
             case 0 -> filter(from);
             case 1 -> mapValues(from);
@@ -162,15 +173,19 @@ final class RandomTables {
     }
 
     @SuppressWarnings("unchecked") // the kind says that the keys are windowed
+    private void suppressUntilClosed(Node from) {
+        Suppressed<?> untilClosed = Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded());
+        add(
+                "untilWindowCloses of " + from.name,
+                from.table.suppress((Suppressed<Object>) untilClosed),
+                from.expected,
+                Kind.FINAL);
+    }
+
     private void suppress(Node from) {
         delays++;
         if (from.kind.compareTo(Kind.CLOSING) >= 0 && !dice.oneIn(4)) {
-            Suppressed<?> untilClosed = Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded());
-            add(
-                    "untilWindowCloses of " + from.name,
-                    from.table.suppress((Suppressed<Object>) untilClosed),
-                    from.expected,
-                    Kind.FINAL);
+            suppressUntilClosed(from);
         } else {
             int waitMs = dice.between(0, 20);
             int maxRecords = dice.pick(List.of(2, 1000));

@@ -79,18 +79,22 @@ final class Trial {
     }
 
     private void generate() {
-        boolean prefersWindows = !dice.oneIn(3);
-        for (int count = dice.between(0, prefersWindows ? 3 : 7); count > 0; count--) {
-            streams.grow();
+        Focus focus = dice.pick(List.of(Focus.values()));
+        if (focus == Focus.KEY_CHANGES) {
+            streams.rekey(dice.pick(streams.nodes()));
         }
-        for (int count = dice.between(prefersWindows ? 1 : 0, 4); count > 0; count--) {
-            tables.aggregate(prefersWindows);
-        }
-        for (int count = dice.between(1, 7); count > 0; count--) {
-            tables.grow();
-        }
+        repeat(focus.streamOperators, streams::grow);
+        repeat(focus.aggregations, () -> tables.aggregate(focus == Focus.WINDOWS || dice.oneIn(2)));
+        repeat(focus.tableOperators, () -> tables.grow(focus == Focus.WINDOWS));
+        tables.addFinalResults();
         streams.nodes().forEach(node -> write(node.name(), node.stream()));
         tables.nodes().forEach(node -> write(node.name(), node.table().toStream()));
+    }
+
+    private void repeat(int maxTimes, Runnable step) {
+        for (int count = dice.between(maxTimes / 2, maxTimes); count > 0; count--) {
+            step.run();
+        }
     }
 
     private static void write(String node, KStream<?, Long> records) {
@@ -185,6 +189,24 @@ final class Trial {
     @Override
     public String toString() {
         return String.join("\n", listing) + "\n" + steps;
+    }
+
+    /** The largest numbers of operators. Errors need several related operators, which an even mix rarely brings together. */
+    private enum Focus {
+        KEY_CHANGES(6, 4, 1),
+        WINDOWS(1, 3, 7),
+        TABLES(0, 1, 9),
+        MIXED(4, 3, 5);
+
+        private final int streamOperators;
+        private final int aggregations;
+        private final int tableOperators;
+
+        Focus(int streamOperators, int aggregations, int tableOperators) {
+            this.streamOperators = streamOperators;
+            this.aggregations = aggregations;
+            this.tableOperators = tableOperators;
+        }
     }
 
     private enum Interruption {
