@@ -48,9 +48,9 @@ final class RandomStreams {
     /** Returns whether an operator on these streams sees no late record. The batch model has no notion of lateness. */
     boolean areOnTime(Node one, Node other) {
         Set<Trait> traits = Sets.union(one.traits, other.traits);
-        // Stream time behind a repartition topic follows its fastest writer.
+        // With one partition the driver has no watermarks, so a path without a repartition overtakes one with it.
         if (traits.contains(Trait.REKEYED)
-                && (workload.partitions() > 1 || traits.contains(Trait.MERGED) || !one.name.equals(other.name))) {
+                && workload.partitions() == 1 && ( traits.contains(Trait.MERGED) || !one.name.equals(other.name))) {
             return false;
         }
         return !traits.contains(Trait.JOINED)
