@@ -17,6 +17,7 @@ import io.streamwright.topology.ExpiringStore;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.StreamTimeKeeper;
 import io.streamwright.topology.TableStore;
+import io.streamwright.topology.WindowScanOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * @param <V> the values without timestamps
  */
 abstract class TypedWindows<K, V> extends TypedStore<K, V>
-        implements StreamTimeKeeper, ExpiringStore, TableStore<Windowed<K>, V> {
+        implements StreamTimeKeeper, ExpiringStore, WindowScanOrder<K>, TableStore<Windowed<K>, V> {
     private static final Logger LOG = LoggerFactory.getLogger(TypedWindows.class);
 
     private final WindowsSpec spec;
@@ -97,6 +98,15 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     public void retainFrom(String holder, long timeMs) {
         retainedByHolder.put(holder, timeMs);
         retainedFromMs = Collections.min(retainedByHolder.values());
+    }
+
+    @Override
+    public boolean scansBefore(Windowed<K> one, Windowed<K> other) {
+        return scanned(one).compareTo(scanned(other)) < 0;
+    }
+
+    private Bytes scanned(Windowed<K> key) {
+        return layout().scanned(windowKey(keyBytes(ground(), key.key()), key.window()));
     }
 
     final WindowLayout layout() {

@@ -1,9 +1,11 @@
 package io.streamwright.dsl.operator;
 
+import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
 import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,8 @@ public final class HeldBack {
     private final Map<StateStore, WeakReference<PendingUpdates<?, ?>>> byStore =
             Collections.synchronizedMap(new WeakHashMap<>());
 
+    private final Map<StateStore, WeakReference<Emission>> emissions = Collections.synchronizedMap(new WeakHashMap<>());
+
     /** Starts without tables. */
     public HeldBack() {}
 
@@ -31,5 +35,22 @@ public final class HeldBack {
     <K, V> @Nullable PendingUpdates<K, V> of(StateStore store) {
         WeakReference<PendingUpdates<?, ?>> updates = byStore.get(store);
         return updates == null ? null : (PendingUpdates<K, V>) updates.get();
+    }
+
+    /** Registers an aggregation that holds its windows back until they close. The caller must keep a reference to it. */
+    public void enterEmission(StateStore store, Emission emission) {
+        emissions.put(store, new WeakReference<>(emission));
+    }
+
+    /** Returns the emission that was registered for a store. */
+    public Emission emissionOf(StateStore store) {
+        WeakReference<Emission> emission = emissions.get(store);
+        return Objects.requireNonNull(emission == null ? null : emission.get(), "emission of final results");
+    }
+
+    /** The progress of an aggregation that emits on close. */
+    public interface Emission {
+        /** Returns whether a row has had its turn, given the first close time (stream time less grace) that closes its window. */
+        boolean hasEmitted(Windowed<?> key, long closeMs);
     }
 }

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator;
 
-import io.streamwright.kstream.Window;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.topology.OperatorNotes;
 
@@ -14,11 +13,5 @@ public record WindowedTable(String store, WindowClosing closing) {
     /** Returns the time at or before which the closed windows end; negative if none has closed. */
     public long closedEndMs(ProcessingContext context) {
         return context instanceof OperatorNotes notes ? notes.timeMs(store) - closing.delayMs() : -1;
-    }
-
-    /** Returns whether an aggregation that emits on close has reached a window. */
-    public boolean hasEmitted(ProcessingContext context, Window window) {
-        return !(context instanceof OperatorNotes notes)
-                || window.end() <= notes.closedMs(store) - (closing.includesEnd() ? 1 : 0);
     }
 }

@@ -83,7 +83,7 @@ public final class TableLookups {
                     TableLookup.in(name, heldBack, store.get().timeToLiveMs());
             return table.closing()
                     .filter(WindowClosing::emitsFinal)
-                    .map(closing -> rows.emittedOnClose(new WindowedTable(name, closing)))
+                    .map(closing -> rows.emittedOnClose(new WindowedTable(name, closing), heldBack))
                     .orElse(rows);
         }
         if (table instanceof TableTransform transform) {

@@ -82,17 +82,22 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
     public void forEachPlace(byte[] windowKey, Consumer<Bytes> places) {
         places.accept(stored(windowKey));
         if (order.isTwice) {
-            long timeMs = spec.form().timeOf(windowKey);
-            ByteBuffer byTime =
-                    ByteBuffer.allocate(timesBytes() + windowKey.length).putLong(timeMs);
-            if (order == Order.BY_TIME_AND_START_AND_BY_KEY) {
-                byTime.putLong(SessionKey.startOf(windowKey));
-            }
-            places.accept(inPart(
-                    timeMs / segmentIntervalMs,
-                    BY_TIME_PART,
-                    byTime.put(windowKey).array()));
+            places.accept(scanned(windowKey));
         }
+    }
+
+    /** Returns the place at which a scan of all keys finds a window. */
+    public Bytes scanned(byte[] windowKey) {
+        if (!order.isTwice) {
+            return stored(windowKey);
+        }
+        long timeMs = spec.form().timeOf(windowKey);
+        ByteBuffer byTime = ByteBuffer.allocate(timesBytes() + windowKey.length).putLong(timeMs);
+        if (order == Order.BY_TIME_AND_START_AND_BY_KEY) {
+            byTime.putLong(SessionKey.startOf(windowKey));
+        }
+        return inPart(
+                timeMs / segmentIntervalMs, BY_TIME_PART, byTime.put(windowKey).array());
     }
 
     private int timesBytes() {

@@ -3,6 +3,7 @@ package io.streamwright.testing.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindowedKStream;
 import io.streamwright.kstream.TimeWindows;
@@ -12,6 +13,8 @@ import io.streamwright.state.WindowStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,6 +82,32 @@ final class WindowedTableJoinTest {
                 .join(builder.<String, String>table("R"), (key, count) -> key.key(), BOTH)))) {
             assertThat(scenario.after("R(a,Ann)@0", "L(a,x)@0", "L(a,x)@600000"))
                     .containsExactly("a[0,60000]=1+Ann@0");
+        }
+    }
+
+    @Test
+    void emissionThatSpansTransactions_hidesItsRemainingRowsFromAJoin() {
+        List<String> keys =
+                IntStream.range(0, 25_000).mapToObj(Integer::toString).toList();
+        try (Scenario scenario = new Scenario(
+                builder -> {
+                    TimeWindowedKStream<String, String> windows = builder.<String, String>stream("S")
+                            .flatMapValues(value -> value.equals("all") ? keys : List.of(value))
+                            .groupBy((key, value) -> value)
+                            .windowedBy(MINUTES);
+                    Finals.write(Finals.ON_WINDOW_CLOSE.count(windows).join(windows.count(), BOTH));
+                },
+                StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG,
+                "10485760",
+                StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG,
+                "all")) {
+            scenario.driver().commitByHand();
+            scenario.after("S(a,all)@0", "S(a,z)@600000");
+            scenario.driver().commit();
+
+            List<String> results = scenario.results();
+            assertThat(results.size()).isEqualTo(keys.size());
+            assertThat(Set.copyOf(results).size()).isEqualTo(keys.size());
         }
     }
 

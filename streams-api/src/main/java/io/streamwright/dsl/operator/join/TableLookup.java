@@ -109,14 +109,17 @@ public final class TableLookup<K extends @Nullable Object, V> {
         });
     }
 
-    /** For an aggregation that emits on close: other tables do not see the open windows in its store. */
-    public TableLookup<K, V> emittedOnClose(WindowedTable table) {
+    /** For an aggregation that emits on close: other tables do not see the rows that it has yet to emit. */
+    public TableLookup<K, V> emittedOnClose(WindowedTable table, HeldBack heldBack) {
         return new TableLookup<>(stores, (context, moment) -> {
             Rows<K, V> rows = opening.open(context, moment);
-            Rows<K, V> emitted =
-                    key -> key instanceof Windowed<?> windowed && table.hasEmitted(context, windowed.window())
-                            ? rows.find(key)
-                            : null;
+            StateStore store = RowsOf.table(context, table.store());
+            long afterEndMs = table.closing().includesEnd() ? 1 : 0;
+            Rows<K, V> emitted = key -> key instanceof Windowed<?> windowed
+                            && heldBack.emissionOf(store)
+                                    .hasEmitted(windowed, windowed.window().end() + afterEndMs)
+                    ? rows.find(key)
+                    : null;
             return moment == Moment.NEWEST ? rows : new Derived<>(emitted, rows::close);
         });
     }

@@ -103,7 +103,7 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
                 this::emitClosed);
         opened = new Opened<>(store, updates, clock);
         finals = emitsFinal
-                ? new FinalResults<>(new Closings(context, store.name()), clock, new ClosedSessions<>(store, context))
+                ? FinalResults.open(context, role, store, clock, new ClosedSessions<>(store, context))
                 : null;
     }
 

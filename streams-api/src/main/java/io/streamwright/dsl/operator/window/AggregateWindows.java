@@ -77,7 +77,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
                 StreamTime.in(rows.store()),
                 timeMs -> emitsFinal ? windowing.firstStartEndingAfter(timeMs - windowing.graceMs() - 1) : timeMs,
                 this::emitClosed);
-        finals = emitsFinal ? new FinalResults<>(new Closings(context, store), clock, rows.closed()) : null;
+        finals = emitsFinal ? FinalResults.open(context, role, rows.store(), clock, rows.closed()) : null;
     }
 
     @Override

@@ -1,9 +1,14 @@
 package io.streamwright.dsl.operator.window;
 
 import io.streamwright.KeyValue;
+import io.streamwright.dsl.operator.HeldBack;
+import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.processor.StateStore;
+import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.WindowScanOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the keys
  * @param <S> the stored values
  */
-final class FinalResults<K, S> implements AutoCloseable {
+final class FinalResults<K, S> implements AutoCloseable, HeldBack.Emission {
     private static final String FROM = "from";
     private static final String ROWS_DONE = "rows-done";
 
+    private final StateStore store;
     private final Closings closings;
     private final OperatorClock clock;
     private final Rows<K, S> rows;
@@ -33,12 +39,21 @@ final class FinalResults<K, S> implements AutoCloseable {
     /** {@link OperatorClock#NONE} if no emission is under way. */
     private long rowsDone;
 
-    FinalResults(Closings closings, OperatorClock clock, Rows<K, S> rows) {
+    private FinalResults(StateStore store, Closings closings, OperatorClock clock, Rows<K, S> rows) {
+        this.store = store;
         this.closings = closings;
         this.clock = clock;
         this.rows = rows;
         this.fromMs = clock.note(FROM);
         this.rowsDone = clock.note(ROWS_DONE);
+    }
+
+    /** Continues from the last commit, and lets joins follow the progress. */
+    static <K, S> FinalResults<K, S> open(
+            ProcessingContext context, TableRole role, StateStore store, OperatorClock clock, Rows<K, S> rows) {
+        FinalResults<K, S> results = new FinalResults<>(store, new Closings(context, store.name()), clock, rows);
+        role.heldBack().ifPresent(heldBack -> heldBack.enterEmission(store, results));
+        return results;
     }
 
     /** Finishes a paused emission, then emits the windows that close up to a time. */
@@ -58,12 +73,10 @@ final class FinalResults<K, S> implements AutoCloseable {
     }
 
     private void emitRange(long toMs) {
-        long rowsToSkip = remaining == null ? rowsDone : 0;
-        KeyValueIterator<Windowed<K>, S> range = remaining == null ? rows.open(fromMs, toMs) : remaining;
-        remaining = range;
+        KeyValueIterator<Windowed<K>, S> range = remaining(toMs);
         try {
             while (range.hasNext()) {
-                if (!rows.closes(range, fromMs, toMs) || rowsToSkip-- > 0) {
+                if (!rows.closes(range, fromMs, toMs)) {
                     range.next();
                 } else if (clock.mayEmit()) {
                     rowsDone++;
@@ -79,6 +92,27 @@ final class FinalResults<K, S> implements AutoCloseable {
             clock.setNote(FROM, fromMs);
             clock.setNote(ROWS_DONE, rowsDone);
         }
+    }
+
+    private KeyValueIterator<Windowed<K>, S> remaining(long toMs) {
+        if (remaining == null) {
+            remaining = rows.open(fromMs, toMs);
+            for (long skipped = 0; skipped < rowsDone && remaining.hasNext(); remaining.next()) {
+                skipped += rows.closes(remaining, fromMs, toMs) ? 1 : 0;
+            }
+        }
+        return remaining;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the key and the store belong to one table
+    public boolean hasEmitted(Windowed<?> key, long closeMs) {
+        long toMs = closings.lastMs();
+        if (rowsDone == OperatorClock.NONE || closeMs <= fromMs || closeMs > toMs) {
+            return closeMs <= toMs;
+        }
+        KeyValueIterator<Windowed<K>, S> range = remaining(toMs);
+        return !range.hasNext() || ((WindowScanOrder<K>) store).scansBefore((Windowed<K>) key, range.peekNextKey());
     }
 
     @Override
