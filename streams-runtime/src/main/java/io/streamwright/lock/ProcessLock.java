@@ -11,12 +11,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A lock file that one holder in one process can have. The operating system frees it when the process ends, however it ends.
+ * An exclusive file lock, across processes and within this one. The operating system releases it when the process exits
+ * or crashes.
  *
- * <p>Locks of the operating system belong to the process, and closing any channel to a file frees them. So who is in the same
- * process is turned away before the file is touched.
+ * <p>File locks belong to the process, and closing any channel to the file releases them. A second attempt from the
+ * same process is therefore rejected before it opens the file.
  *
- * <p>Thread-safe: what this process holds is kept in one concurrent set.
+ * <p>Thread-safe.
  */
 public final class ProcessLock implements AutoCloseable {
     private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
@@ -31,11 +32,11 @@ public final class ProcessLock implements AutoCloseable {
     }
 
     /**
-     * Tries to take a lock, without waiting.
+     * Tries to acquire the lock without waiting.
      *
      * @param directory an existing directory
-     * @param fileName name of the lock file in it, which is made if it is not there
-     * @throws IOException if the file cannot be made, read or written; nothing is held
+     * @param fileName the lock file, created if missing
+     * @throws IOException if the file cannot be created, read or written; no lock is held
      */
     public static Attempt tryTake(Path directory, String fileName) throws IOException {
         Path file = directory.toRealPath().resolve(fileName);
@@ -83,7 +84,7 @@ public final class ProcessLock implements AutoCloseable {
         return Long.toString(ProcessHandle.current().pid());
     }
 
-    /** Frees the lock; the file stays. */
+    /** Releases the lock without deleting the file. */
     @Override
     public void close() throws IOException {
         try {
@@ -94,10 +95,10 @@ public final class ProcessLock implements AutoCloseable {
     }
 
     /**
-     * What came of trying to take a lock. Immutable.
+     * The result of a lock attempt.
      *
-     * @param lock the lock, to be closed; empty if somebody else has it
-     * @param holder id of the process that has it now
+     * @param lock the lock, which the caller must close; empty if it was already held
+     * @param holder the id of the process that holds the lock
      */
     public record Attempt(Optional<ProcessLock> lock, String holder) {}
 }

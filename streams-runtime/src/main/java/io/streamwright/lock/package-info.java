@@ -1,7 +1,7 @@
 /**
- * Keeps others out of a directory: other processes, and other parts of this one.
+ * Locks a directory against other processes and other users in this process.
  *
- * <p>Any thread. Uses no other package of the engine.
+ * <p>Thread-safe. Uses no other package of the engine.
  */
 @NullMarked
 package io.streamwright.lock;

@@ -4,9 +4,9 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a committed transaction wrote. Immutable.
+ * The result of a committed transaction.
  *
- * @param nextOffsets by partition with records, the offset behind the transaction's last record there
+ * @param nextOffsets for each partition written, the offset after the transaction's last record
  */
 public record CommitResult(Map<TopicPartition, Long> nextOffsets) {
 

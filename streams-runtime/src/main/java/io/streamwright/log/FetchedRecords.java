@@ -4,10 +4,10 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What one poll returned of one partition. Immutable.
+ * The records that one poll returned for one partition.
  *
  * @param partition the partition
- * @param records committed records in the order of their offsets; may be empty
- * @param nextOffset the reader's position behind them, which may lie behind markers too
+ * @param records committed records in offset order; may be empty
+ * @param nextOffset the reader's position after these records and any transaction markers it skipped
  */
 public record FetchedRecords(TopicPartition partition, List<LogRecord> records, long nextOffset) {}

@@ -1,50 +1,46 @@
 package io.streamwright.log;
 
-/**
- * A member's place in a group (KIP-447).
- *
- * <p>Thread-safe.
- */
+/** A membership in a consumer group, used to fence offset commits (KIP-447). Thread-safe. */
 public interface GroupMembership extends AutoCloseable {
 
-    /** Returns the group. */
+    /** Returns the group id. */
     String groupId();
 
     /** Returns the member's id, unique within the group. */
     String memberId();
 
-    /** Returns the latest generation in which it is a member; offsets of an older one are refused. */
+    /** Returns the latest generation that this member joined; offset commits from older ones are rejected. */
     int generation();
 
     /**
-     * Asks for another round of the group, because there is something to be decided anew. Returns at once, unless the member is alone.
-     * Without effect if the group was left.
+     * Requests a rebalance, which is asynchronous unless the log allows only one member. Has no effect after the member
+     * has left.
      */
     default void requestRound() {
-        // a member that shares nothing has nothing to decide
+        // a member that shares no work has nothing to rebalance
     }
 
     /**
-     * Makes sure, before the place of an earlier owner of a transactional id is taken, that this member still is in the group: one that
-     * was away for long would take it from the new owner. Returns if the group has told the member its part in a later generation than
-     * the given one; else asks for a round.
+     * Confirms that this member is still in the group. Call it before reopening a transactional id, so that an expelled
+     * member cannot fence the new owner. Returns if the member has an assignment from a later generation than the given
+     * one; otherwise requests a rebalance.
      *
-     * @param usedGeneration in which the caller was told that the place is its own
-     * @throws org.apache.kafka.common.errors.TimeoutException if the round has not ended yet: call again
+     * @param usedGeneration the generation in which the caller was assigned the transactional id
+     * @throws org.apache.kafka.common.errors.TimeoutException if the rebalance has not completed yet; retry
      */
     default void confirm(int usedGeneration) {
-        // whoever is alone has nobody to take it from: a later member would have fenced this one
+        // a sole member has no other owner to fence: a later member would have fenced this one
     }
 
     /**
-     * Gives the membership up without leaving the group: the place is kept for whoever joins with the same identity, until the log has
-     * missed the member for too long. A log that knows no identities is left at once.
+     * Closes the membership without leaving the group, so that a member with the same static identity can resume it
+     * within the session timeout. On a log without static membership, this leaves the group.
      */
     default void suspend() {
         close();
     }
 
-    /** Leaves the group. Without effect if it was left or fenced. */
+    /** Leaves the group. Has no effect if the member has already left or was fenced. */
     @Override
     void close();
 }

@@ -3,59 +3,56 @@ package io.streamwright.log;
 import java.util.Map;
 
 /**
- * One side of a group whose members share work: says what the others have to know of it, decides who gets what when it leads, and is
- * told what it gets.
+ * The callbacks through which a group member takes part in rebalances.
  *
- * <p>The group goes from round to round, each of which is a generation: all members introduce themselves, one of them leads, each is
- * told its part. What the bytes mean is the participants' affair.
+ * <p>Each rebalance starts a generation: all members send their metadata, the leader computes the assignments, and each
+ * member receives its own. Metadata and assignments are opaque to the log.
  *
- * <p>All methods are called by one thread at a time, which is the membership's or that of whoever asked for a round. They must return
- * soon: the round of all members waits for them.
+ * <p>Methods are called by one thread at a time: the membership's thread, or the one that requested the rebalance. They
+ * must return quickly, because the whole group waits for them.
  */
 public interface GroupParticipant {
 
-    /** Returns what the leader has to know of this member. A round begins, in which the member keeps what it has. */
+    /**
+     * Returns this member's metadata for the leader as a rebalance starts. The member keeps its assignment meanwhile.
+     */
     byte[] introduce();
 
     /**
-     * Decides who gets what in this round.
+     * Computes the assignments; called on the group leader.
      *
-     * @param members what each member has said, by member id
-     * @return what each of them is told
+     * @param members each member's metadata, by member id
+     * @return each member's assignment, by member id
      */
     Map<String, byte[]> lead(Map<String, byte[]> members);
 
     /**
-     * The round has ended: the group is in a new generation, with this member in it.
+     * Called when a rebalance that includes this member has completed.
      *
-     * @param generation the new one
-     * @param part what the leader has decided for this member
+     * @param generation the new generation
+     * @param part this member's assignment
      */
     void assigned(int generation, byte[] part);
 
-    /** Returns whether another round is to begin, as time has passed or something has changed. Asked about once a second. */
+    /** Returns whether this member needs another rebalance. Polled about once a second. */
     default boolean wantsRound() {
         return false;
     }
 
     /**
-     * The group has gone on without this member: what it had may belong to others, and nothing that it does now is accepted. The
-     * membership joins the group again by itself, as a new member, or has just done so.
+     * Called when this member was expelled: its work may have been reassigned, and its commits are rejected. The
+     * membership rejoins automatically as a new member, and may already have done so.
      */
     void lost();
 
     /**
-     * The log refuses the member what it has been granted so far, as when a right was taken away.
+     * Called when the log denies the member access that it had before, for example because an ACL was removed.
      *
-     * @param cause what is missing
-     * @return whether to ask again; otherwise the membership ends, and the participant has done what is to be done about that
+     * @param cause describes the missing permission
+     * @return true to retry; false to end the membership, in which case this method must have handled the failure
      */
     boolean refused(RuntimeException cause);
 
-    /**
-     * The membership has ended and does not come back.
-     *
-     * @param cause why
-     */
+    /** Called when the membership has failed permanently. */
     void failed(RuntimeException cause);
 }

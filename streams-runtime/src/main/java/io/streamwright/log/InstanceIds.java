@@ -6,11 +6,11 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Ids of clients as they were when they were asked for. Immutable.
+ * A snapshot of the client instance ids.
  *
- * @param admin that of the admin client; empty if it has none
- * @param consumers by {@code client.id}
- * @param producers by {@code transactional.id}
+ * @param admin the admin client's id; empty if it has none
+ * @param consumers consumer ids by {@code client.id}
+ * @param producers producer ids by {@code transactional.id}
  */
 public record InstanceIds(Optional<Uuid> admin, Map<String, Uuid> consumers, Map<String, Uuid> producers)
         implements ClientInstanceIds {
@@ -18,7 +18,7 @@ public record InstanceIds(Optional<Uuid> admin, Map<String, Uuid> consumers, Map
     /** For a log whose clients push no metrics. */
     static final InstanceIds NONE = new InstanceIds(Optional.empty(), Map.of(), Map.of());
 
-    /** Keeps copies. */
+    /** Copies the maps. */
     public InstanceIds {
         consumers = Map.copyOf(consumers);
         producers = Map.copyOf(producers);

@@ -5,11 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Chooses the partition of a serialized key as Kafka's clients do, so that all writers of a topic agree, whatever they are.
+ * Chooses the partition of a serialized key as Kafka's producer does, so that all writers of a topic agree.
  *
- * <p>The hash is MurmurHash2 (32 bits, by Austin Appleby) with the seed that Kafka's clients use; its sign bit is masked off.
- *
- * <p>Immutable: holds nothing.
+ * <p>The hash is MurmurHash2 (32 bits, by Austin Appleby) with Kafka's seed; its sign bit is masked off.
  */
 public final class KeyPartitioner {
     private static final int SEED = 0x9747b28c;

@@ -5,57 +5,53 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Everything the engine needs of a log.
+ * A client of a log, which is either a Kafka cluster or the embedded log.
  *
- * <p>Failures are the exceptions that Kafka's clients throw (package {@code org.apache.kafka.common.errors}), whichever log is
- * behind it, so that one classifier gives them their category.
+ * <p>Every implementation throws the exceptions of Kafka's clients ({@code org.apache.kafka.common.errors}), so that
+ * errors are classified the same way on every log.
  *
- * <p>Thread-safe: every method may be called from any thread; what they return has owners of its own.
+ * <p>Thread-safe. The objects it returns have their own threading rules.
  */
 public interface LogClient extends AutoCloseable {
 
-    /** Returns access to topics, their bounds and committed offsets. */
+    /** Returns the admin interface for topics and offsets. */
     LogTopics topics();
 
-    /**
-     * Opens a reader without partitions.
-     *
-     * @param options what it reads and how much at once
-     */
+    /** Opens a reader with no partitions assigned. */
     LogReader openReader(ReaderOptions options);
 
     /**
-     * Opens a transactional id: fences its earlier owner, forces that owner's last transaction to a decision and waits until
-     * that is visible. Blocks for at most {@link WriterOptions#openTimeout()}.
+     * Opens a writer for a transactional id. Fences the id's previous writer, commits or aborts its last transaction
+     * and waits until the outcome is visible. Blocks for at most {@link WriterOptions#openTimeout()}.
      *
-     * @param options identity and limits
-     * @throws org.apache.kafka.common.errors.TimeoutException if the old transaction is still being completed; nothing but the
-     *     fencing was done, call again
-     * @throws org.apache.kafka.common.errors.InvalidTxnTimeoutException if the log does not allow so long a transaction
+     * @throws org.apache.kafka.common.errors.TimeoutException if the previous transaction is still completing; only the
+     *     fencing took effect, so retry
+     * @throws org.apache.kafka.common.errors.InvalidTxnTimeoutException if the transaction timeout exceeds the log's
+     *     maximum
      */
     TransactionalWriter openWriter(WriterOptions options);
 
     /**
-     * Joins a group as a new member, which begins a new generation: offsets of older generations are refused from then on. A log that
-     * knows a member again may give it the place of its former self instead, whose offsets are refused from then on.
+     * Joins a group as a new member. This starts a new generation, and offset commits from older ones are rejected.
+     * With static membership, the member may instead replace and fence its previous incarnation.
      *
-     * @param options the group, and who joins it
-     * @throws org.apache.kafka.common.errors.GroupMaxSizeReachedException if the group has a live member and the log allows one
+     * @throws org.apache.kafka.common.errors.GroupMaxSizeReachedException if the group has a live member and the log
+     *     allows only one
      */
     GroupMembership join(MemberOptions options);
 
-    /** As {@link #join(MemberOptions)}, for a member that is new each time and names no topics. */
+    /** Like {@link #join(MemberOptions)}, for a dynamic member without topics. */
     default GroupMembership join(String groupId) {
         return join(MemberOptions.of(groupId));
     }
 
     /**
-     * Joins a group whose members share work. On a log that takes one member only, that one gets everything: its first round has ended
-     * when this returns. Else rounds begin and end at any time from now on, also before this returns.
+     * Joins a group whose members share work. On a log that allows only one member, that member is assigned everything
+     * before this method returns. Otherwise rebalances can happen at any time, even during this call.
      *
-     * @param options the group, and who joins it
-     * @param participant this side of it
-     * @throws org.apache.kafka.common.errors.GroupMaxSizeReachedException as {@link #join(MemberOptions)}
+     * @param options the group and the member's identity
+     * @param participant this member's rebalance callbacks
+     * @throws org.apache.kafka.common.errors.GroupMaxSizeReachedException as for {@link #join(MemberOptions)}
      */
     default GroupMembership join(MemberOptions options, GroupParticipant participant) {
         LoneRounds alone = new LoneRounds(join(options), participant);
@@ -76,29 +72,30 @@ public interface LogClient extends AutoCloseable {
         return this;
     }
 
-    /** Returns whether several members can share a group's work; else whoever joins is alone. */
+    /** Returns whether a group can have more than one member. */
     default boolean hasSharedGroups() {
         return false;
     }
 
     /**
-     * Returns who makes calls that wait for an answer of this log, for a loop that has more to do: threads of their own, or, where the
-     * answer is there at once, the caller itself.
+     * Returns the executor on which event loops make blocking calls to this log. It uses separate threads, or the
+     * calling thread if the log responds immediately.
      */
     default Executor blockingCalls() {
         return Runnable::run;
     }
 
     /**
-     * Returns the ids under which a server keeps the metrics of this client and of what it has opened; none if it has no server.
+     * Returns the client instance ids under which brokers collect the metrics of this client and its readers and
+     * writers; none if the log has no brokers.
      *
-     * @throws org.apache.kafka.common.errors.TimeoutException if not all are known in time
+     * @throws org.apache.kafka.common.errors.TimeoutException if an id is not available within the timeout
      */
     default ClientInstanceIds clientInstanceIds(Duration timeout) {
         return InstanceIds.NONE;
     }
 
-    /** Closes what was opened here and releases the log; without effect if it is closed already. */
+    /** Closes everything opened through this client and releases the log. Idempotent. */
     @Override
     void close();
 }

@@ -12,18 +12,18 @@ public interface LogProvider {
     /** Returns whether the address names a log of this kind. */
     boolean accepts(String address);
 
-    /** Returns whether there may be a log at such an address already; servers are not asked. */
+    /** Returns whether a log may already exist at the address, without contacting any broker. */
     default boolean mayExist(String address) {
         return true;
     }
 
     /**
-     * Opens the log, or joins it if this process has it open: clients of one address share one log.
+     * Opens a client of the log at an address. Clients of the same address in one process share the log.
      *
      * @param address as in {@code bootstrap.servers}, for example {@code embedded:./data}
      * @param config settings by name; unknown ones are ignored
-     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the address or a setting cannot work, for example
-     *     because another process holds the directory; says what to do
+     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the address or a setting is unusable, for
+     *     example because another process has locked the directory
      */
     LogClient open(String address, Map<String, ?> config);
 }

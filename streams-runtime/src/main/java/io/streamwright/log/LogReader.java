@@ -8,29 +8,29 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A read-committed reader of partitions.
+ * A read-committed reader of manually assigned partitions.
  *
- * <p>Owner: the thread that opened it; {@link #wakeup()} alone may be called from any thread.
+ * <p>Confined to the thread that opened it, except for {@link #wakeup()}.
  */
 public interface LogReader extends AutoCloseable {
 
     /**
-     * Replaces the partitions read. Those that stay keep their position; new ones must be given one by {@link #seek}, or be paused, before
-     * the next poll.
+     * Replaces the assignment. Retained partitions keep their positions; new ones must be positioned with {@link
+     * #seek}, or paused, before the next poll.
      */
     void assign(Collection<TopicPartition> partitions);
 
-    /** Returns the partitions read. */
+    /** Returns the assigned partitions. */
     Set<TopicPartition> assignment();
 
     /**
-     * Makes {@code offset} the next one to be read, and forgets what was fetched of that partition.
+     * Sets the next offset to read, and discards the partition's prefetched records.
      *
      * @throws IllegalStateException if the partition is not assigned
      */
     void seek(TopicPartition partition, long offset);
 
-    /** Returns the offset of the next record to be returned: behind markers and aborted records already passed. */
+    /** Returns the next offset to read, after any transaction markers and aborted records already skipped. */
     long position(TopicPartition partition);
 
     /** Stops returning records of these partitions, without losing their position. */
@@ -40,23 +40,22 @@ public interface LogReader extends AutoCloseable {
     void resume(Collection<TopicPartition> partitions);
 
     /**
-     * Returns committed records, in the order of offsets within each partition; markers and aborted records are passed over.
-     * Returns as soon as there is something, on {@link #wakeup()}, or when the timeout has passed.
+     * Returns committed records, in offset order within each partition. Blocks until data is available, {@link
+     * #wakeup()} is called or the timeout expires.
      *
-     * <p>A partition whose position moved without a record (over markers) is reported with an empty list.
+     * <p>Transaction markers and aborted records are skipped. A partition whose position advanced only over these is
+     * returned with an empty list.
      *
      * @param timeout how long to wait for data; zero does not wait
-     * @throws org.apache.kafka.clients.consumer.OffsetOutOfRangeException if a position is not held by the log
+     * @throws org.apache.kafka.clients.consumer.OffsetOutOfRangeException if a position is outside the log
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a partition was deleted
-     * @throws org.apache.kafka.common.errors.InterruptException if the thread was interrupted before the call or while it waited,
-     *     also if there is something to return; no position has moved, and the thread stays interrupted: clear that, or every
-     *     later call throws too
+     * @throws org.apache.kafka.common.errors.InterruptException if the thread is interrupted before or during the call,
+     *     even if data is available; positions are unchanged, and later calls also throw until the interrupt status is
+     *     cleared
      */
     List<FetchedRecords> poll(Duration timeout);
 
-    /**
-     * Returns how many offsets lie between the position and the last stable offset as last seen; empty if nothing is known yet.
-     */
+    /** Returns the distance from the position to the latest known last stable offset; empty if not known yet. */
     OptionalLong lag(TopicPartition partition);
 
     /** Makes the current or next {@link #poll} return at once. Thread-safe. */

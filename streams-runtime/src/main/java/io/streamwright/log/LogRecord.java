@@ -4,15 +4,13 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as the log holds it.
+ * A serialized record read from the log. For speed the arrays are not copied, so they must not be modified.
  *
- * <p>Immutable by contract: the arrays are not copied, as it is made for every record read; nobody changes them.
- *
- * @param offset its place in the partition
- * @param timestamp milliseconds since the epoch, as the writer set it
+ * @param offset the offset in the partition
+ * @param timestamp milliseconds since the epoch, as set by the writer
  * @param key serialized key; null if there is none
- * @param value serialized value; null is a tombstone
- * @param headers headers in their order; {@link #NO_HEADERS} if there are none
+ * @param value serialized value; null for a tombstone
+ * @param headers the headers in order; {@link #NO_HEADERS} if there are none
  */
 public record LogRecord(long offset, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
 

@@ -12,14 +12,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Topics of a log, their bounds and the committed offsets of groups.
+ * Admin operations on a log's topics, partition offsets and committed group offsets.
  *
- * <p>Thread-safe. Calls may block for a round trip to the log; none belongs on the way of a record.
+ * <p>Thread-safe. Calls may block for a round trip to the log, so avoid making them per record.
  */
 public interface LogTopics {
 
     /**
-     * Returns whether those who run the log make the topics that programs name: an application then makes its internal topics only.
+     * Returns whether source and sink topics must be created externally, so that an application creates only its
+     * internal topics.
      */
     default boolean areMadeByOthers() {
         return false;
@@ -39,16 +40,15 @@ public interface LogTopics {
     }
 
     /**
-     * Creates a topic, durably.
+     * Creates a topic durably.
      *
-     * @param spec name, partitions and settings
-     * @throws org.apache.kafka.common.errors.TopicExistsException if there is one of that name; nothing was changed
-     * @throws org.apache.kafka.common.errors.InvalidTopicException if the name is not legal
+     * @throws org.apache.kafka.common.errors.TopicExistsException if the topic exists; it is left unchanged
+     * @throws org.apache.kafka.common.errors.InvalidTopicException if the name is invalid
      */
     void create(TopicSpec spec);
 
     /**
-     * Returns the offset of the first record still held, by partition.
+     * Returns the log start offset of each partition.
      *
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a partition does not exist
      */
@@ -105,8 +105,8 @@ public interface LogTopics {
     Map<TopicPartition, OffsetAndMetadata> committedOffsets(String groupId, Collection<TopicPartition> partitions);
 
     /**
-     * Returns all committed offsets of a group, regardless of pending transactions. The default implementation asks {@link
-     * #committedOffsets} about every partition, and throws as that does.
+     * Returns all committed offsets of a group, regardless of pending transactions. The default implementation calls
+     * {@link #committedOffsets} for all partitions and propagates its exceptions.
      */
     default Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
         return committedOffsets(
@@ -124,8 +124,8 @@ public interface LogTopics {
     }
 
     /**
-     * Returns in which racks the replicas of partitions are; those are left out of which a replica is in no rack. A log without racks
-     * returns nothing.
+     * Returns the racks of each partition's replicas. A partition is omitted if any replica has no rack, so the map is
+     * empty on a log without racks.
      *
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a topic does not exist
      */
@@ -134,23 +134,23 @@ public interface LogTopics {
     }
 
     /**
-     * Returns the offset of the first record that is dated so or later, by partition, or one behind all records. A log without an
-     * index of times reads the partitions, which takes as long as they have records before that one.
+     * Returns each partition's first offset with a timestamp at or after the given one, or an offset past all records
+     * if there is none. A log without a time index scans each partition from its start.
      *
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a partition does not exist
      */
     Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs);
 
-    /** Returns whether topics can be deleted; else only their records can. */
+    /** Returns whether the log can delete topics, rather than only their records. */
     default boolean canDelete() {
         return false;
     }
 
     /**
-     * Deletes a topic, with the offsets that groups have committed for it; returns when it is gone.
+     * Deletes a topic and its committed offsets, and waits for the deletion.
      *
-     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if it does not exist
-     * @throws UnsupportedOperationException if the log cannot, see {@link #canDelete}
+     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the topic does not exist
+     * @throws UnsupportedOperationException if {@link #canDelete} is false
      */
     default void delete(String topic) {
         throw new UnsupportedOperationException(
@@ -158,7 +158,8 @@ public interface LogTopics {
     }
 
     /**
-     * Lets the log drop records before the given offsets, when it pleases. A request below the current start does nothing.
+     * Requests deletion of the records before the given offsets, which may happen later. An offset below the log start
+     * offset has no effect.
      */
     void deleteRecordsBefore(Map<TopicPartition, Long> offsets);
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Opens logs by address. Thread-safe: holds nothing. */
+/** Opens logs by address. */
 public final class Logs {
     private static final LogProvider INSTALLED = new LogProvider() {
         @Override
@@ -21,17 +21,17 @@ public final class Logs {
 
     private Logs() {}
 
-    /** Returns a provider of all logs that are known here: it accepts and opens what {@link #open} opens. */
+    /** Returns a provider that delegates to the installed providers, as {@link #open} does. */
     public static LogProvider installed() {
         return INSTALLED;
     }
 
     /**
-     * Opens the log at an address, or joins it if this process has it open.
+     * Opens a client of the log at an address, sharing the log if this process already has it open.
      *
      * @param address {@code embedded:PATH}, {@code memory:NAME}, or {@code host:port} of Apache Kafka
      * @param config settings by name; unknown ones are ignored
-     * @throws ConfigException if no log knows the address
+     * @throws ConfigException if no provider accepts the address
      */
     public static LogClient open(String address, Map<String, ?> config) {
         return providerOf(address)
@@ -43,7 +43,7 @@ public final class Logs {
                 .open(address, config);
     }
 
-    /** Returns whether {@link #open} may find a log at an address, rather than make one; servers are not asked. */
+    /** Returns whether a log may already exist at the address, without creating it or contacting any broker. */
     public static boolean mayExist(String address) {
         return providerOf(address)
                 .filter(provider -> provider.mayExist(address))

@@ -3,9 +3,9 @@ package io.streamwright.log;
 import java.util.Map;
 
 /**
- * The rounds of a group that takes one member: it leads itself, and every round ends at once.
+ * Runs the rebalances of a single-member group synchronously, with that member as leader.
  *
- * <p>Thread-safe: one round at a time.
+ * <p>Thread-safe: rebalances are serialized.
  *
  * @see LogClient#join(MemberOptions, GroupParticipant)
  */

@@ -7,13 +7,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who joins a group. Immutable.
+ * Options for joining a group.
  *
- * @param groupId the group, for an application its id
- * @param topics whose offsets the member is going to commit: the log keeps these for as long as it is a member
- * @param patterns more of them, by regular expressions: a log that shares groups begins a round when other topics match
- * @param home directory of the member's own: a log that knows a member again after a crash keeps its identity there (KIP-345), so
- *     that it need not wait for its former self to time out; null for a member that is new each time
+ * @param groupId the group id; for an application, its {@code application.id}
+ * @param topics subscribed topics, whose committed offsets do not expire while the member is in the group
+ * @param patterns subscribed topic patterns; on a log with multi-member groups, a change in the matching topics
+ *     triggers a rebalance
+ * @param home the member's own directory, where it stores its static identity (KIP-345) so that it need not wait for
+ *     the session timeout after a crash; null for a dynamic member
  */
 public record MemberOptions(
         String groupId,
@@ -25,12 +26,12 @@ public record MemberOptions(
         patterns = List.copyOf(patterns);
     }
 
-    /** Returns a member that knows the names of all its topics. */
+    /** Creates options without topic patterns. */
     public MemberOptions(String groupId, Set<String> topics, @Nullable Path home) {
         this(groupId, topics, List.of(), home);
     }
 
-    /** Returns a member that is new each time, and names no topics. */
+    /** Returns options for a dynamic member without topics. */
     public static MemberOptions of(String groupId) {
         return new MemberOptions(groupId, Set.of(), null);
     }

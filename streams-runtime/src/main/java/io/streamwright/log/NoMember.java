@@ -1,8 +1,8 @@
 package io.streamwright.log;
 
 /**
- * Somebody who commits offsets of a group without being in it: whoever has the transactional id may. A writer that takes the id over need
- * not wait until the group has missed the one before, which may have been killed. Immutable.
+ * A placeholder for committing a group's offsets without joining it, fenced only by the transactional id. A new writer
+ * therefore need not wait for the session of a killed predecessor to time out.
  */
 record NoMember(String groupId) implements GroupMembership {
     @Override

@@ -1,28 +1,28 @@
 package io.streamwright.log;
 
 /**
- * Limits of a reader. Immutable.
+ * Options of a {@link LogReader}.
  *
- * @param purpose what it reads for, which a log may have settings for
- * @param maxPollRecords about how many records one poll returns at most; a batch is not split for it
- * @param maxPollBytes about how many bytes one poll returns at most
+ * @param purpose the reader's role, for which a log may have separate settings
+ * @param maxPollRecords approximate maximum number of records per poll; batches are not split
+ * @param maxPollBytes approximate maximum number of bytes per poll
  */
 public record ReaderOptions(Purpose purpose, int maxPollRecords, int maxPollBytes) {
 
-    /** What a worker uses unless the configuration says otherwise. */
+    /** The defaults for reading input: 10,000 records and 8 MiB per poll. */
     public static final ReaderOptions DEFAULT = new ReaderOptions(Purpose.INPUT, 10_000, 8 << 20);
 
-    /** Why something is read. */
+    /** The role of a reader. */
     public enum Purpose {
-        /** To process it: the topics that a program names, and repartition topics. */
+        /** Reads source and repartition topics for processing. */
         INPUT,
-        /** To bring stores up to their changelogs. */
+        /** Restores stores from their changelogs. */
         RESTORE,
-        /** To keep global tables and stores. */
+        /** Updates global tables and stores. */
         GLOBAL
     }
 
-    /** Limits of a reader of input. */
+    /** Creates options for an input reader. */
     public ReaderOptions(int maxPollRecords, int maxPollBytes) {
         this(Purpose.INPUT, maxPollRecords, maxPollBytes);
     }

@@ -23,12 +23,12 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the typed, committed records of one topic from its beginning.
+ * Reads and deserializes the committed records of one topic from its beginning.
  *
- * <p>Owner: the thread that uses it first.
+ * <p>Confined to the first thread that uses it.
  *
- * @param <K> keys
- * @param <V> values
+ * @param <K> the key type
+ * @param <V> the value type
  */
 public final class TopicReader<K, V> implements AutoCloseable {
     private final LogClient client;
@@ -103,17 +103,18 @@ public final class TopicReader<K, V> implements AutoCloseable {
         return new TopicReader<>(client, false, topic, keyDeserializer, valueDeserializer);
     }
 
-    /** Returns the topic's partitions, by number. */
+    /** Returns the topic's partitions in ascending order. */
     public List<TopicPartition> partitions() {
         return List.copyOf(partitions);
     }
 
     /**
-     * Returns committed records that were not returned before, in the order of offsets within each partition.
+     * Returns the next committed records, in offset order within each partition.
      *
-     * @param timeout how long to wait for the first
-     * @return empty if nothing was committed in that time
-     * @throws SerializationException if the next record cannot be deserialized; names it, and its partition goes on behind it
+     * @param timeout how long to wait for the first record
+     * @return the records; empty if none was available
+     * @throws SerializationException if the next record cannot be deserialized; the message identifies it, and the next
+     *     call skips it
      */
     public List<ConsumerRecord<K, V>> poll(Duration timeout) {
         owner.check();
@@ -145,11 +146,11 @@ public final class TopicReader<K, V> implements AutoCloseable {
     }
 
     /**
-     * Returns the committed records between the present position and what is stable now, while they are read. What is committed
-     * meanwhile is left for the next call. Partitions that were added to the topic are read from this call on.
+     * Lazily reads the committed records from the current position to the current last stable offsets, including
+     * partitions newly added to the topic. Records committed later are left for the next call.
      *
-     * @return to be gone through once; a record that cannot be deserialized ends it with a {@link SerializationException}, and the
-     *     next call or {@link #poll} goes on behind that record, with the rest
+     * @return a single-use iterable; a record that cannot be deserialized ends it with a {@link
+     *     SerializationException}, and the next call or {@link #poll} resumes after that record
      */
     public Iterable<ConsumerRecord<K, V>> readAll() {
         owner.check();
@@ -188,7 +189,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("NullAway") // a record may have no key or no value, which Kafka's class cannot say
+    @SuppressWarnings("NullAway") // ConsumerRecord allows null keys and values but is not annotated
     private ConsumerRecord<K, V> newRecord(
             TopicPartition partition, LogRecord record, @Nullable K key, @Nullable V value, Headers headers) {
         return new ConsumerRecord<>(
@@ -213,7 +214,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
         }
     }
 
-    /** Reads each partition up to a fixed end. Owner: the reader's. */
+    /** Reads each partition up to a fixed end offset. */
     private final class Remaining implements Iterator<ConsumerRecord<K, V>> {
         private static final Duration WAIT = Duration.ofSeconds(1);
 
@@ -279,7 +280,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
             }
         }
 
-        /** Ends the iteration, and puts back what was fetched and not returned. */
+        /** Ends the iteration, skips the bad record and rewinds to the records not yet returned. */
         private void endBehind(Fetched bad) {
             Map<TopicPartition, Long> positions = new HashMap<>();
             positions.put(bad.partition, bad.record.offset() + 1);
@@ -292,6 +293,5 @@ public final class TopicReader<K, V> implements AutoCloseable {
         }
     }
 
-    /** A record that is not deserialized yet. Immutable. */
     private record Fetched(TopicPartition partition, LogRecord record) {}
 }

@@ -3,11 +3,11 @@ package io.streamwright.log;
 import java.util.Map;
 
 /**
- * A topic. Immutable.
+ * The description of a topic.
  *
- * @param name the topic's name
- * @param partitions how many partitions it has, at least one
- * @param config topic settings by Kafka's names, such as {@code cleanup.policy}
+ * @param name the topic name
+ * @param partitions the number of partitions, at least one
+ * @param config Kafka topic settings, such as {@code cleanup.policy}
  */
 public record TopicSpec(String name, int partitions, Map<String, String> config) {
     public TopicSpec {

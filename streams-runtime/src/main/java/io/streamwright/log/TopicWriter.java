@@ -23,22 +23,22 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes typed records to one topic, in transactions that {@link #commit} ends.
+ * Serializes records and writes them to one topic in transactions.
  *
- * <p>Nobody sees a record before it is committed. A program that copies a file into a topic exactly once opens the writer with a
- * name of its own, asks {@link #committedPosition} where to go on, and passes the position to {@link #commit(String)}, which
- * commits both or neither. On Kafka, where offsets expire, positions are also kept in the topic
- * {@code __streamwright-positions-<topic>}.
+ * <p>Read-committed readers see records only once they are committed. To copy a file into a topic exactly once, open
+ * the writer with a fixed writer id, resume from {@link #committedPosition}, and pass the file position to {@link
+ * #commit(String)}, which commits records and position atomically. On Kafka, where offsets expire, positions are also
+ * kept in the topic {@code __streamwright-positions-<topic>}.
  *
- * <p>After a failure the writer drops what was written since the last commit and goes on with the next record. Where it cannot
- * (another writer took the name over, or the answer to a commit was lost) every later call fails and says to open it again.
+ * <p>After a failure the writer drops the records written since the last commit and remains usable. If it was fenced,
+ * or the response to a commit was lost, all later calls fail and it must be reopened.
  *
- * <p>Partitions that are added to the topic are used from the next transaction on.
+ * <p>Partitions added to the topic are used from the next transaction on.
  *
- * <p>Owner: the thread that uses it first.
+ * <p>Confined to the first thread that uses it.
  *
- * @param <K> keys; those with equal bytes go to one partition, null keys to any
- * @param <V> values
+ * @param <K> the key type; equal serialized keys go to the same partition, null keys to any
+ * @param <V> the value type
  */
 public final class TopicWriter<K, V> implements AutoCloseable {
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(5);
@@ -70,11 +70,10 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Opens a writer under a name that no other writer has.
+     * Opens a writer with a generated, unique writer id.
      *
-     * @param address of the log, as in {@code bootstrap.servers}
-     * @param topic an existing topic
-     * @throws UnknownTopicOrPartitionException if there is no such topic
+     * @param address the log's address, as in {@code bootstrap.servers}
+     * @throws UnknownTopicOrPartitionException if the topic does not exist
      */
     public static <K, V> TopicWriter<K, V> open(
             String address, String topic, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
@@ -84,12 +83,11 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Opens a writer under a name, and takes the name over from an earlier writer.
+     * Opens a writer, fencing any earlier writer with the same id.
      *
-     * @param address of the log, as in {@code bootstrap.servers}
-     * @param topic an existing topic
-     * @param writerId the transactional id, and the group under which positions are kept
-     * @throws UnknownTopicOrPartitionException if there is no such topic
+     * @param address the log's address, as in {@code bootstrap.servers}
+     * @param writerId the transactional id, also the group id under which positions are stored
+     * @throws UnknownTopicOrPartitionException if the topic does not exist
      */
     public static <K, V> TopicWriter<K, V> open(
             String address, String topic, Serializer<K> keySerializer, Serializer<V> valueSerializer, String writerId) {
@@ -104,12 +102,10 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Opens a writer under a name on a client that stays open when the writer is closed.
+     * Opens a writer on an existing client, which stays open when the writer is closed.
      *
-     * @param client the log
-     * @param topic an existing topic
-     * @param writerId the transactional id, and the group under which positions are kept
-     * @throws UnknownTopicOrPartitionException if there is no such topic
+     * @param writerId the transactional id, also the group id under which positions are stored
+     * @throws UnknownTopicOrPartitionException if the topic does not exist
      */
     public static <K, V> TopicWriter<K, V> open(
             LogClient client,
@@ -120,7 +116,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         return new TopicWriter<>(client, false, writerId, new Target<>(client, topic, keySerializer, valueSerializer));
     }
 
-    /** Writes a record with the present time. */
+    /** Writes a record with the current time as its timestamp. */
     public void write(@Nullable K key, @Nullable V value) {
         write(key, value, Clock.system().nowMs());
     }
@@ -135,13 +131,13 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Writes a record. It belongs to the transaction that the next commit ends; as long as no position was committed or asked for,
-     * one that has grown large is committed by itself.
+     * Writes a record in the current transaction. A transaction commits automatically at 16 MiB of keys and values,
+     * unless this writer has committed or read a position.
      *
      * @param timestamp milliseconds since the epoch, not negative
-     * @param headers as they are now
-     * @throws KafkaException if it could not be written, or an earlier one since the last commit; none of these will be seen. The
-     *     same if what failed earlier could not be aborted yet, or the writer must be opened again
+     * @param headers the headers, as of this call
+     * @throws KafkaException if this or an earlier uncommitted record could not be written, in which case all of them
+     *     are dropped; also if a failed transaction cannot be aborted yet, or the writer must be reopened
      */
     public void write(@Nullable K key, @Nullable V value, long timestamp, Headers headers) {
         owner.check();
@@ -173,9 +169,9 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Makes what was written since the last commit durable and visible.
+     * Commits the current transaction, making its records durable and visible.
      *
-     * @throws KafkaException if the commit failed; what was written since the last one is dropped, see {@link #commit(String)}
+     * @throws KafkaException if the commit failed; see {@link #commit(String)} for the outcome
      */
     public void commit() {
         owner.check();
@@ -193,12 +189,12 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Commits together with a position in the source of the records.
+     * Commits the current transaction atomically with a position in the records' source.
      *
-     * @param position what {@link #committedPosition} returns from then on, to this and later writers of this name
-     * @throws KafkaException if the commit failed; neither records nor position were committed, unless the answer to the commit
-     *     was lost. Then the outcome is unknown and every later call fails: open the writer again under the same name and ask for
-     *     its position, which tells
+     * @param position the value that {@link #committedPosition} will return to writers with this id
+     * @throws KafkaException if the commit failed; neither records nor position were committed, unless the response was
+     *     lost. In that case the outcome is unknown and all later calls fail: reopen the writer with the same id and
+     *     check its position
      */
     public void commit(String position) {
         owner.check();
@@ -214,10 +210,10 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Returns the position of the last {@link #commit(String)} under this name; empty if there was none. From then on only {@code
-     * commit} commits.
+     * Returns the position of the last {@link #commit(String)} with this writer id; empty if there was none. Calling it
+     * turns off automatic commits.
      *
-     * @throws KafkaException if the writer must be opened again, see {@link #commit(String)}
+     * @throws KafkaException if the writer must be reopened, see {@link #commit(String)}
      */
     public Optional<String> committedPosition() {
         owner.check();
@@ -226,7 +222,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         return positions.read();
     }
 
-    /** Aborts, so that the writer can go on after the caller has dealt with the failure; returns the failure. */
+    /** Aborts the transaction so that the writer stays usable, and returns the failure. */
     private KafkaException abandoned(KafkaException failure) {
         transaction.failed(failure);
         try {
@@ -242,7 +238,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         return failure;
     }
 
-    /** Aborts what failed earlier and could not be aborted then; without that no transaction can begin. */
+    /** Retries a failed abort, which must succeed before the next transaction can begin. */
     private void abortWhatFailed() {
         checkUsable();
         KafkaException failure = transaction.abortOwedFor;
@@ -269,7 +265,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
             throw fenced;
         } catch (KafkaException abortFailure) {
             if (abortFailure.getCause() instanceof IllegalStateException) {
-                // It was committed although the commit's future failed, or was not waited for.
+                // The transaction committed, although the commit's future failed or was not awaited.
                 transaction.lost = failure;
             }
             throw abortFailure;
@@ -306,11 +302,11 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Closes the writer. What was written since the last commit is committed; where positions are used it is aborted, as without
-     * its position it would be written again by the next writer.
+     * Commits the current transaction and closes the writer. If positions are in use it aborts instead, because the
+     * next writer would duplicate records committed without their position.
      */
     @Override
-    @SuppressWarnings("try") // they are only to be closed, all of them, with the first failure kept
+    @SuppressWarnings("try") // the resources are declared only to close them all and keep the first failure
     public void close() {
         try (LogClient ownClient = ownsClient ? client : null;
                 TransactionalWriter ownWriter = writer) {
@@ -330,14 +326,14 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         }
     }
 
-    /** What was written since the last commit. Owner: the writer. */
+    /** The state of the current transaction. */
     private static final class Transaction {
         private static final long LARGE_BYTES = 16L << 20;
 
         private boolean open;
-        /** Why the last one must be aborted before the next begins; null if it was. */
+        /** The failure for which an abort is still needed; null if none is. */
         private @Nullable KafkaException abortOwedFor;
-        /** The failure after which this writer can neither commit nor abort; null as long as it can. */
+        /** The failure that left this writer unable to commit or abort; null while it is usable. */
         private @Nullable KafkaException lost;
 
         private boolean positionsUsed;
@@ -347,7 +343,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
             bytes += (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
         }
 
-        /** Whether to commit without being asked, which would part records from their position. */
+        /** Whether to commit automatically; never with positions, which must commit with their records. */
         boolean isLarge() {
             return bytes >= LARGE_BYTES && !positionsUsed;
         }
@@ -367,7 +363,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         }
     }
 
-    /** The topic: its partitions and how keys and values become bytes. Owner: the writer. */
+    /** Serializes and partitions records for the topic. */
     private static final class Target<K, V> {
         /** Records without a key change partition after so many bytes, so that batches are full. */
         private static final int KEYLESS_BYTES = 64 << 10;

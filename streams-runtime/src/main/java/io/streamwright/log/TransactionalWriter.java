@@ -10,13 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes records and offsets in transactions, under one transactional id.
  *
- * <p>Order of calls: {@link #begin}, any number of {@link #append} and {@link #addOffsets}, then {@link #commit} or {@link
- * #abort}. Writing is asynchronous: a failure of an earlier call may be thrown by a later one, at the latest the commit fails
- * with it. A commit never succeeds unless everything before it did: after a call that threw, unless its Javadoc says that the
- * transaction is as it was before, every commit fails and only {@link #abort} helps.
+ * <p>Call {@link #begin}, then {@link #append} and {@link #addOffsets} any number of times, then {@link #commit} or
+ * {@link #abort}. Writes are asynchronous: a failure may surface in a later call, at the latest in the commit. After a
+ * call throws, the transaction can only be aborted, unless the exception is documented to leave it unaffected.
  *
- * <p>Owner: one thread at a time. Futures complete on a thread of the log: dependants post a message to their owner and do
- * nothing else.
+ * <p>For use by one thread at a time. Futures complete on a thread of the log, so callbacks should only post a message
+ * to the owning thread.
  */
 public interface TransactionalWriter extends AutoCloseable {
 
@@ -33,16 +32,18 @@ public interface TransactionalWriter extends AutoCloseable {
     /**
      * Appends a record to the open transaction.
      *
-     * @param partition where to
+     * @param partition the destination
      * @param timestamp milliseconds since the epoch, not negative
      * @param key serialized key; null for none
      * @param value serialized value; null for a tombstone
-     * @param headers in their order; kept, not copied
-     * @throws org.apache.kafka.common.errors.RecordTooLargeException if it exceeds the topic's limit; it was not appended and
-     *     the transaction is as it was before
-     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the partition does not exist; as before
-     * @throws RecordRejectedException if the topic does not accept the record, such as one without a key; as before
-     * @throws org.apache.kafka.common.KafkaException anything else: an earlier call failed, only {@link #abort} helps
+     * @param headers the headers in order; retained, not copied
+     * @throws org.apache.kafka.common.errors.RecordTooLargeException if the record exceeds the topic's limit; the
+     *     transaction is unaffected
+     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the partition does not exist; the
+     *     transaction is unaffected
+     * @throws RecordRejectedException if the topic rejects the record, for example for lacking a key; the transaction
+     *     is unaffected
+     * @throws org.apache.kafka.common.KafkaException if an earlier call failed; the transaction must be aborted
      */
     void append(
             TopicPartition partition, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers);
@@ -50,45 +51,44 @@ public interface TransactionalWriter extends AutoCloseable {
     /**
      * Adds consumed offsets to the open transaction, fenced by the group's generation (KIP-447).
      *
-     * @param offsets next offset to be consumed, with metadata, by partition
-     * @param membership who consumed them
-     * @throws org.apache.kafka.common.errors.OffsetMetadataTooLarge if the log does not allow so much metadata; only {@link #abort}
-     *     helps
-     * @throws org.apache.kafka.common.KafkaException anything else: this or an earlier call failed, only {@link #abort} helps
+     * @param offsets the next offset to consume, with metadata, by partition
+     * @param membership the consuming group member
+     * @throws org.apache.kafka.common.errors.OffsetMetadataTooLarge if the metadata exceeds the log's limit; the
+     *     transaction must be aborted
+     * @throws org.apache.kafka.common.KafkaException if this or an earlier call failed; the transaction must be aborted
      */
     void addOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, GroupMembership membership);
 
     /**
-     * Commits the open transaction. The future completes when the decision is durable and, unless
-     * {@link WriterOptions#completion} says otherwise, visible; a transaction without
-     * records and offsets completes at once and leaves nothing on the log.
+     * Commits the open transaction. The future completes when the commit is durable and, depending on {@link
+     * WriterOptions#completion}, visible. An empty transaction completes immediately and writes nothing.
      *
-     * <p>If it completes with a {@link org.apache.kafka.common.errors.TimeoutException} the outcome is unknown: opening the
-     * transactional id anew forces a decision, and the committed offsets then tell which.
+     * <p>If the future fails with a {@link org.apache.kafka.common.errors.TimeoutException}, the outcome is unknown:
+     * reopen the transactional id to resolve the transaction, then check the committed offsets.
      *
-     * <p>A request that cannot be sent (the thread is interrupted, the log is closed) is no exception thrown here but fails the
-     * future with it: this call has then not committed, and {@link #abort} is next.
+     * <p>If the request cannot be sent (the thread is interrupted or the log is closed), the future fails instead of
+     * this method throwing. This call has then committed nothing; call {@link #abort} next.
      *
-     * @throws IllegalStateException if no transaction is open, or its end is under way: wait for that future first
+     * @throws IllegalStateException if no transaction is open, or a commit or abort is in flight
      */
     CompletableFuture<CommitResult> commit();
 
     /**
-     * Aborts the open transaction. The future completes when the decision is durable. Without effect if none was begun since the
-     * last abort, or since a commit that had nothing to write.
+     * Aborts the open transaction. The future completes when the abort is durable. Has no effect if no transaction was
+     * begun since the last abort or empty commit.
      *
-     * <p>What is committed stays so: after a commit that succeeded, and before the next {@link #begin}, the future fails with an
-     * {@link IllegalStateException}, whether or not the commit's future was looked at. After a commit that failed although it took
-     * effect (its answer was lost) it fails with a {@link org.apache.kafka.common.errors.ProducerFencedException}: open the id
-     * anew. So call it before the commit, or after the commit's future has failed.
+     * <p>Call it before the commit, or after the commit's future has failed. Between a successful commit and the next
+     * {@link #begin}, the future fails with an {@link IllegalStateException}, even if the commit's result was never
+     * checked. After a commit that took effect but whose response was lost, it fails with a {@link
+     * org.apache.kafka.common.errors.ProducerFencedException}: reopen the transactional id.
      *
-     * <p>If the future fails for another reason the transaction is still open; call it again, or give the writer up.
+     * <p>After any other failure the transaction is still open: retry, or close the writer.
      *
-     * @throws IllegalStateException if the transaction's end is under way: wait for that future first
+     * @throws IllegalStateException if a commit or abort is in flight
      */
     CompletableFuture<@Nullable Void> abort();
 
-    /** Gives the writer up without waiting; an open transaction stays until its timeout or the id's next owner ends it. */
+    /** Closes the writer without waiting. A transaction stays open until it times out or the id is reopened. */
     @Override
     void close();
 }

@@ -3,12 +3,12 @@ package io.streamwright.log;
 import java.time.Duration;
 
 /**
- * Identity and limits of a transactional writer. Immutable.
+ * Options of a {@link TransactionalWriter}.
  *
- * @param transactionalId under which it writes; a later writer with the same id fences it
- * @param transactionTimeout the log aborts a transaction that is older, counted from its first record
- * @param openTimeout how long opening may wait for the predecessor's transaction to end
- * @param load its expected use
+ * @param transactionalId the transactional id; a later writer with the same id fences this one
+ * @param transactionTimeout the time after its first record at which the log aborts a transaction
+ * @param openTimeout how long opening may wait for the previous writer's transaction to end
+ * @param load the writer's expected use
  * @param completion when the future of a commit completes
  */
 public record WriterOptions(

@@ -1,7 +1,8 @@
 /**
- * What the engine needs of a log, and no more; typed access to topics for programs and tests.
+ * The log abstraction over Apache Kafka and the embedded log, with typed topic readers and writers for applications and
+ * tests.
  *
- * <p>Nothing here knows tasks, stores or either of the two logs. Each object says which thread owns it.
+ * <p>Does not depend on tasks, stores or either log implementation. Each type documents its threading rules.
  */
 @NullMarked
 package io.streamwright.log;

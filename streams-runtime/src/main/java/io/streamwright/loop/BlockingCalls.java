@@ -7,22 +7,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Threads for calls that block, so that no loop has to: each call has a thread for itself while it lasts.
+ * A thread pool that runs blocking calls for event loops, one thread per call.
  *
- * <p>There is no limit here: whoever makes calls has one at a time under way, so there are as many threads as there are callers.
- *
- * <p>Thread-safe.
+ * <p>The pool needs no limit, because each caller has at most one call in flight. Thread-safe.
  */
 public final class BlockingCalls implements Executor, AutoCloseable {
     private static final long IDLE_SECONDS = 10;
 
     private final ThreadPoolExecutor pool;
 
-    /**
-     * Makes threads, none of which is started yet.
-     *
-     * @param name begins the threads' names
-     */
+    /** Creates an empty pool whose thread names start with {@code name}. */
     public BlockingCalls(String name) {
         AtomicInteger number = new AtomicInteger();
         pool = new ThreadPoolExecutor(
@@ -34,16 +28,16 @@ public final class BlockingCalls implements Executor, AutoCloseable {
     }
 
     /**
-     * Makes a call on a thread of its own.
+     * Runs a call on a pool thread.
      *
-     * @throws java.util.concurrent.RejectedExecutionException if this is closed
+     * @throws java.util.concurrent.RejectedExecutionException if the pool is closed
      */
     @Override
     public void execute(Runnable call) {
         pool.execute(call);
     }
 
-    /** Takes no more calls; those under way go on. */
+    /** Rejects new calls and lets running ones finish. */
     @Override
     public void close() {
         pool.shutdown();

@@ -1,15 +1,15 @@
 package io.streamwright.loop;
 
-/** Tells the time. Thread-safe. */
+/** A source of time. Thread-safe. */
 public interface Clock {
 
-    /** Returns milliseconds since the epoch: what records and transactions are dated with. It may jump. */
+    /** Returns wall-clock milliseconds since the epoch, for timestamps. Not monotonic. */
     long nowMs();
 
-    /** Returns nanoseconds since some fixed moment: what durations are measured with. It never goes back. */
+    /** Returns monotonic nanoseconds since an arbitrary origin, for measuring durations. */
     long nanoTime();
 
-    /** Returns the machine's clocks. */
+    /** Returns the system clock. */
     static Clock system() {
         return SystemClock.INSTANCE;
     }

@@ -2,16 +2,16 @@ package io.streamwright.loop;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Spreads waits, so that those who failed together do not come back together. Thread-safe. */
+/** Randomizes backoffs, so that callers that failed together do not retry together. Thread-safe. */
 @FunctionalInterface
 public interface Jitter {
-    /** Leaves every wait as it is. */
+    /** Leaves backoffs unchanged. */
     Jitter NONE = waitMs -> waitMs;
 
-    /** Returns a wait near the given one. Milliseconds, not negative. */
+    /** Returns a non-negative backoff near the given one, in milliseconds. */
     long spread(long waitMs);
 
-    /** Returns one that lengthens or shortens by up to a fifth. */
+    /** Returns a jitter of up to 20% in either direction. */
     static Jitter aFifth() {
         return waitMs -> {
             long span = waitMs / 5;

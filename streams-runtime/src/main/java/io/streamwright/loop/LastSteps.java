@@ -3,19 +3,11 @@ package io.streamwright.loop;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What has to be done in any case when something ends, such as closing all that it holds: each step is taken, whatever the others throw.
- *
- * <p>Thread-safe: holds nothing.
- */
+/** Runs all cleanup steps, even if some of them throw. */
 public final class LastSteps {
     private LastSteps() {}
 
-    /**
-     * Takes all steps, in their order.
-     *
-     * @throws RuntimeException the first failure, which has the others as suppressed; all steps were taken then, too
-     */
+    /** Runs all steps in order, then throws the first failure, if any, with the others suppressed. */
     public static void take(List<Runnable> steps) {
         RuntimeException failure = take(steps, null);
         if (failure != null) {
@@ -24,10 +16,10 @@ public final class LastSteps {
     }
 
     /**
-     * Takes all steps, in their order, and never throws: whoever waits for this end would wait for ever.
+     * Runs all steps in order. Never throws, so that threads waiting for the shutdown can always be released.
      *
-     * @param earlier what failed before; null if nothing did
-     * @return the first failure, which has the others as suppressed; null if there was none
+     * @param earlier a previous failure, or null
+     * @return the first failure with the others suppressed; null if there was none
      */
     public static @Nullable RuntimeException take(List<Runnable> steps, @Nullable RuntimeException earlier) {
         RuntimeException failure = earlier;

@@ -13,10 +13,9 @@ public final class LoopThread {
     }
 
     /**
-     * Starts a daemon thread: a program that leaves its main method is not kept alive by a loop it forgot to close.
+     * Starts a daemon thread, so that an unclosed loop does not keep the JVM alive.
      *
-     * @param name shown in logs and thread dumps
-     * @param loop runs to its end; must handle its own failures
+     * @param loop must handle its own failures
      */
     public static LoopThread start(String name, Runnable loop) {
         return start(name, loop, true);
@@ -45,10 +44,8 @@ public final class LoopThread {
     }
 
     /**
-     * Waits until the loop has ended, also if the calling thread is interrupted meanwhile: its interrupt is kept for later.
-     *
-     * @param timeout how long at most
-     * @return whether it has ended
+     * Waits up to the timeout for the loop to end, and returns whether it has. An interrupt does not end the wait; the
+     * interrupt status is preserved.
      */
     public boolean join(Duration timeout) {
         Uninterruptibles.joinUninterruptibly(thread, Math.max(1, timeout.toMillis()), TimeUnit.MILLISECONDS);

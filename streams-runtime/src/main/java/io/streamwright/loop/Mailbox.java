@@ -6,21 +6,19 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * The one way into a loop: immutable messages from any thread, taken out by the loop.
+ * A bounded queue through which other threads send immutable messages to an event loop.
  *
- * <p>Thread-safe: a bounded queue; {@link #drain} is for the owner alone.
- *
- * @param <M> messages
+ * <p>Thread-safe, but only the owning loop may call {@link #drain}.
  */
 public final class Mailbox<M> {
     private final BlockingQueue<M> messages;
     private final Runnable wakeup;
 
     /**
-     * Makes an empty mailbox.
+     * Creates an empty mailbox.
      *
-     * @param capacity how many messages may wait; its sender's number of requests in flight must stay below
-     * @param wakeup called after each post, from the posting thread; makes the loop look
+     * @param capacity the maximum number of queued messages; senders must keep fewer requests in flight
+     * @param wakeup wakes the loop; called on the posting thread after each post
      */
     public Mailbox(int capacity, Runnable wakeup) {
         this.messages = new ArrayBlockingQueue<>(capacity);
@@ -28,9 +26,9 @@ public final class Mailbox<M> {
     }
 
     /**
-     * Leaves a message.
+     * Enqueues a message and wakes the loop.
      *
-     * @throws RejectedExecutionException if the mailbox is full, which its senders' limits exclude
+     * @throws RejectedExecutionException if the mailbox is full, which the senders' limits should prevent
      */
     public void post(M message) {
         if (!messages.offer(message)) {

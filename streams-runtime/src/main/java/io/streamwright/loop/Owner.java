@@ -3,21 +3,17 @@ package io.streamwright.loop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that what belongs to one loop is touched by that loop's thread only.
+ * Checks that an object is confined to one thread.
  *
- * <p>Thread-safe: the owner is set once by the first thread that checks, and may be released for another one to take over.
+ * <p>Thread-safe. The first thread to check becomes the owner, until it releases ownership.
  */
 public final class Owner {
     private final String what;
     private final boolean isChecked;
-    // Volatile: a thief must see the true owner; for the owner itself the read costs nothing that matters per batch.
+    // Volatile so that other threads see the current owner; one read per batch is negligible.
     private volatile @Nullable Thread thread;
 
-    /**
-     * Makes an owner that the first checking thread becomes.
-     *
-     * @param what the thing that is owned, for the message
-     */
+    /** Creates a check for the object that {@code what} names in error messages. */
     public Owner(String what) {
         this(what, true);
     }
@@ -27,19 +23,15 @@ public final class Owner {
         this.isChecked = isChecked;
     }
 
-    /**
-     * Makes an owner that lets every thread pass: whoever holds the thing sees to it that one uses it at a time.
-     *
-     * @param what the thing that is owned
-     */
+    /** Returns a check that accepts every thread, for an object whose holder serializes access itself. */
     public static Owner ofWhoeverHolds(String what) {
         return new Owner(what, false);
     }
 
     /**
-     * Passes if the calling thread is the owner, and makes it the owner if there is none.
+     * Checks that the calling thread is the owner, making it the owner if there is none.
      *
-     * @throws IllegalStateException if another thread owns the thing; nothing was changed
+     * @throws IllegalStateException if another thread is the owner
      */
     public void check() {
         Thread current = Thread.currentThread();
@@ -54,7 +46,7 @@ public final class Owner {
         thread = current;
     }
 
-    /** Gives the thing up, so that another thread can become the owner. Called by the owner. */
+    /** Releases ownership so that another thread can take it. Must be called by the owner. */
     public void release() {
         check();
         thread = null;

@@ -2,24 +2,20 @@ package io.streamwright.loop;
 
 import org.apache.kafka.common.errors.InterruptException;
 
-/**
- * Lets the calling thread wait where nothing else depends on it.
- *
- * <p>Thread-safe: holds nothing.
- */
+/** Sleeps, for threads that can block without delaying other work. */
 public final class Pause {
     private Pause() {}
 
     /**
-     * Waits.
+     * Sleeps for the given time.
      *
-     * @throws InterruptException if the thread was or becomes interrupted; it stays so
+     * @throws InterruptException if the thread is interrupted; the interrupt status stays set
      */
     public static void forMs(long waitMs) {
         try {
             Thread.sleep(waitMs);
         } catch (InterruptedException interrupt) {
-            throw new InterruptException(interrupt); // sets the thread's interrupt again
+            throw new InterruptException(interrupt); // restores the interrupt status
         }
     }
 }

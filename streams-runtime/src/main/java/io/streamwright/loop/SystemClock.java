@@ -1,6 +1,6 @@
 package io.streamwright.loop;
 
-/** The machine's clocks. Immutable. */
+/** The JVM's wall clock and monotonic clock. */
 enum SystemClock implements Clock {
     INSTANCE;
 

@@ -1,7 +1,7 @@
 /**
- * How a loop runs: its thread, its mailbox, its clock and the check that nobody else touches what it owns.
+ * Building blocks of event loops: threads, mailboxes, clocks and thread confinement checks.
  *
- * <p>The only package that makes threads and reads the machine's clocks. Uses no other package of the engine.
+ * <p>The only package that creates threads or reads the system clock. Uses no other package of the engine.
  */
 @NullMarked
 package io.streamwright.loop;
