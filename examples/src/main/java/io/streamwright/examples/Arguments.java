@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What a command line says, checked against the options that a job has. Immutable. */
+/** A parsed command line, validated against a job's options. */
 public final class Arguments {
     private final Map<String, List<String>> values;
 
@@ -16,11 +16,11 @@ public final class Arguments {
     }
 
     /**
-     * Reads a command line: {@code --name value} or {@code --name=value}.
+     * Parses options of the form {@code --name value} or {@code --name=value}.
      *
-     * @param words what stands behind the job's name
-     * @param options what the job understands
-     * @throws UsageException if an option is unknown, lacks its value, has one it does not take, or stands twice
+     * @param words the arguments after the job name
+     * @throws UsageException if an option is unknown, has a missing or unexpected value, or is repeated but not
+     *     repeatable
      */
     public static Arguments parse(List<String> words, List<Option> options) {
         Map<String, Option> known = new LinkedHashMap<>();
@@ -65,7 +65,7 @@ public final class Arguments {
         return value;
     }
 
-    /** Returns what belongs to an option: one word, or all up to the next option if it takes several. */
+    /** Returns the next argument, or for a repeatable option all arguments up to the next option. */
     private static List<String> valuesAt(List<String> words, int start, Option option) {
         int end = start;
         while (end < words.size() && !words.get(end).startsWith("--") && (end == start || option.repeatable())) {
@@ -93,9 +93,9 @@ public final class Arguments {
     }
 
     /**
-     * Returns an option's value as a whole number; empty if it was not given.
+     * Returns an option's value as an integer; empty if it was not given.
      *
-     * @throws UsageException if it is no whole number between the bounds, both inside
+     * @throws UsageException if the value is not an integer in {@code [least, most]}
      */
     public OptionalLong number(Option option, long least, long most) {
         Optional<String> text = text(option);

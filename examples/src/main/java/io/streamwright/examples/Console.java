@@ -5,12 +5,9 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Where a job prints, and where it is at home. Immutable.
+ * The output streams and project directory of a job.
  *
- * @param home the project's directory
- * @param terminal whether a person watches the output, so that a line may be rewritten
- * @param out results and progress
- * @param err what went wrong
+ * @param terminal whether the output is a terminal, on which a line can be overwritten
  */
 public record Console(Path home, boolean terminal, PrintStream out, PrintStream err) {
     /** Set by {@code examples/run}. */
@@ -18,7 +15,6 @@ public record Console(Path home, boolean terminal, PrintStream out, PrintStream 
 
     static final String TERMINAL_PROPERTY = "streamwright.terminal";
 
-    /** Returns the console of this process. */
     static Console ofProcess() {
         return new Console(
                 Path.of(System.getProperty(HOME_PROPERTY, "")).toAbsolutePath().normalize(),
@@ -27,7 +23,7 @@ public record Console(Path home, boolean terminal, PrintStream out, PrintStream 
                 System.err);
     }
 
-    /** Prints a line; numbers are written as in {@link String#format} without a country's habits. */
+    /** Prints a line, formatted as by {@link String#format} in the root locale. */
     public void say(String format, Object... values) {
         out.println(String.format(Locale.ROOT, format, values));
         out.flush();

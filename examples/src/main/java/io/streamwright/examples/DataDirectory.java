@@ -9,25 +9,25 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * Where a job keeps its topics and its state. Immutable.
+ * The locations of a job's topics and state.
  *
- * @param path an existing directory that can be written to
- * @param logAddress where the topics are: in the directory, or on brokers
- * @param state what belongs to that log
+ * @param path an existing, writable directory
+ * @param logAddress the address of the embedded log or of the Kafka brokers
+ * @param state the state directory to use with that log
  */
 public record DataDirectory(Path path, String logAddress, Path state) {
 
-    /** Keeps everything in a directory. */
+    /** Keeps both an embedded log and the state under {@code path}. */
     public DataDirectory(Path path) {
         this(path, "embedded:" + path.resolve("log"), path.resolve("state"));
     }
 
     /**
-     * Returns the directory that {@link Option#DATA} names, created if it does not exist; with the topics on the brokers that {@link
-     * Option#BOOTSTRAP_SERVER} names, if it does.
+     * Returns the directory given by {@link Option#DATA}, creating it if necessary. The topics are on Kafka if {@link
+     * Option#BOOTSTRAP_SERVER} is given.
      *
-     * @param byDefault the directory if the option is not given, below the project's {@code data}
-     * @throws UsageException if there can be no such directory, or it cannot be written to
+     * @param byDefault the default directory, relative to the project's {@code data} directory
+     * @throws UsageException if the directory cannot be created or is not writable
      */
     public static DataDirectory of(Arguments arguments, Console console, String byDefault) {
         String text = arguments
@@ -57,7 +57,7 @@ public record DataDirectory(Path path, String logAddress, Path state) {
         return new DataDirectory(path, servers, path.resolve("state-of-kafka"));
     }
 
-    /** Returns the settings of an application on that log, which keeps its state beside it. */
+    /** Returns an application configuration that uses this log and state directory. */
     public Properties settings(String applicationId, long workers) {
         Properties settings = new Properties();
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, applicationId);

@@ -2,7 +2,7 @@ package io.streamwright.examples;
 
 import org.jspecify.annotations.Nullable;
 
-/** Says in one line why something failed. */
+/** Formats an exception as a one-line message. */
 final class Explanation {
     private Explanation() {}
 

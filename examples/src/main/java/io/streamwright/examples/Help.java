@@ -2,7 +2,7 @@ package io.streamwright.examples;
 
 import java.util.List;
 
-/** Explains a job. */
+/** Prints a job's {@code --help} text. */
 final class Help {
     private Help() {}
 

@@ -3,26 +3,26 @@ package io.streamwright.examples;
 import java.io.IOException;
 import java.util.List;
 
-/** Something that {@code examples/run} runs. */
+/** A subcommand of {@code examples/run}. */
 public interface Job {
 
-    /** Returns the name under which it is run. */
+    /** Returns the job's name on the command line. */
     String name();
 
-    /** Returns what it does, in one line. */
+    /** Returns a one-line summary for the job list. */
     String summary();
 
-    /** Returns what a user wants to know before running it, in a few lines. */
+    /** Returns the description shown by {@code --help}. */
     String description();
 
-    /** Returns what it can be told, beside {@link Option#VERBOSE} and {@link Option#HELP}. */
+    /** Returns the supported options other than {@link Option#VERBOSE} and {@link Option#HELP}. */
     List<Option> options();
 
     /**
-     * Runs to the end.
+     * Runs the job to completion.
      *
-     * @return whether everything it checked was right
-     * @throws UsageException if it was asked for something it cannot do
+     * @return whether all of the job's checks passed
+     * @throws UsageException if the arguments are invalid
      */
     boolean run(Arguments arguments, Console console) throws IOException, InterruptedException;
 }

@@ -13,12 +13,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A file that is copied into a topic line by line, each line once: how many were copied is committed together with them. Immutable.
- *
- * @param path where it is
- * @param lines what it holds
- */
+/** A text file whose lines are copied to a topic exactly once, by committing the line count with the records. */
 public record LineFile(Path path, List<String> lines) {
     /** The file is held in memory. */
     private static final long MAX_BYTES = 64 << 20;
@@ -28,10 +23,10 @@ public record LineFile(Path path, List<String> lines) {
     }
 
     /**
-     * Reads a file.
+     * Reads a file as UTF-8.
      *
-     * @param option by which another one can be named, for messages
-     * @throws UsageException if there is none, it is too large, or it is no text
+     * @param option the option that selects the file, for error messages
+     * @throws UsageException if the file is missing, unreadable or too large
      */
     public static LineFile read(Path path, Option option) throws IOException {
         if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
@@ -51,10 +46,9 @@ public record LineFile(Path path, List<String> lines) {
     }
 
     /**
-     * Copies the lines that were not copied before.
+     * Copies the lines that have not been copied yet, and returns their number.
      *
-     * @param key returns the key of a line; null if it has none
-     * @return how many
+     * @param key extracts the record key from a line; may return null
      */
     public int copyTo(LogClient log, String topic, Function<String, @Nullable String> key) {
         String writerId = "lines-" + UUID.nameUUIDFromBytes(path.toString().getBytes(UTF_8));

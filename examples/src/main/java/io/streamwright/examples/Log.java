@@ -1,6 +1,6 @@
 package io.streamwright.examples;
 
-/** How much the libraries log, which is decided before the first of them does. */
+/** Sets log levels. Must be called before the affected loggers are created. */
 public final class Log {
     private static final String LEVEL_OF_LIBRARY = "org.slf4j.simpleLogger.log.io.streamwright";
     private static final String LEVEL_OF_APPLICATION = LEVEL_OF_LIBRARY + ".runtime.StreamsApp";
@@ -13,25 +13,25 @@ public final class Log {
 
     private Log() {}
 
-    /** Has warnings logged, or the life cycle too. */
+    /** Sets the library's log level to INFO if verbose, otherwise to WARN. */
     static void level(boolean verbose) {
         System.setProperty(LEVEL_OF_LIBRARY, verbose ? "info" : "warn");
-        // Why an application ended is what the job itself says last, without the stack trace.
+        // The job reports an application failure itself, without the stack trace.
         System.setProperty(LEVEL_OF_APPLICATION, verbose ? "info" : "off");
     }
 
-    /** Says that transactions will fail because the job wants them to, so that nobody need be warned of it. */
+    /** Silences warnings about failed transactions, unless verbose, for jobs that inject failures. */
     public static void expectFailuresOfTransactions(boolean verbose) {
         System.setProperty(LEVEL_OF_TRANSACTIONS, verbose ? "info" : "error");
     }
 
-    /** Says that records will be dropped and that the job shows which. */
+    /** Silences warnings about dropped records, unless verbose, for jobs that report them. */
     public static void expectDroppedRecords(boolean verbose) {
         System.setProperty(LEVEL_OF_HANDLERS, verbose ? "info" : "error");
         System.setProperty(LEVEL_OF_DROPS, verbose ? "info" : "error");
     }
 
-    /** Says that records will come too late and that the job shows how many. */
+    /** Silences warnings about late records, unless verbose, for jobs that report them. */
     public static void expectLateRecords(boolean verbose) {
         System.setProperty(LEVEL_OF_LATE_RECORDS, verbose ? "info" : "error");
     }

@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Runs the job that the command line names, and explains in one message why it could not. Immutable. */
+/** Runs the job named on the command line. */
 public final class Main {
-    /** The job ended and everything it checked was right. */
+    /** Exit code: the job finished and its checks passed. */
     static final int DONE = 0;
-    /** The job failed, or something it checked was wrong. */
+    /** Exit code: the job or one of its checks failed. */
     static final int FAILED = 1;
-    /** The command line asked for something that cannot be done. */
+    /** Exit code: the command line is invalid. */
     static final int USAGE = 2;
 
     private final List<Job> jobs;
@@ -30,7 +30,6 @@ public final class Main {
         this.console = console;
     }
 
-    /** Returns the launcher of all jobs. */
     static Main ofAllJobs(Console console) {
         return new Main(
                 List.of(

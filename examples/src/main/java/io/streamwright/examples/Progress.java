@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Shows how far an application is: on a terminal one line that is rewritten, otherwise a line every few seconds.
+ * Displays an application's progress: updates one line on a terminal, and otherwise prints a line every few seconds.
  *
- * <p>Owner: the thread that runs the job.
+ * <p>Confined to the job's thread.
  */
 public final class Progress {
     private static final Duration ON_TERMINAL = Duration.ofMillis(250);
@@ -28,7 +28,7 @@ public final class Progress {
         this.shownNanos = startNanos;
     }
 
-    /** Returns a display that has shown nothing, at the interval that {@link Option#PROGRESS} says. */
+    /** Creates a display that updates at the interval given by {@link Option#PROGRESS}. */
     public static Progress of(Arguments arguments, Console console) {
         Duration usual = console.terminal() ? ON_TERMINAL : ELSEWHERE;
         long intervalMs = arguments
@@ -37,17 +37,15 @@ public final class Progress {
         return new Progress(console, Duration.ofMillis(intervalMs));
     }
 
-    /** Returns how often there is something to show. */
+    /** Returns the time between updates. */
     public Duration interval() {
         return interval;
     }
 
-    /** Returns whether enough time has passed since the last time. */
     boolean isDue() {
         return System.nanoTime() - shownNanos >= interval.toNanos();
     }
 
-    /** Shows where the application is, and what it is doing. */
     void show(String doing, AppProgress progress) {
         long now = System.nanoTime();
         double seconds = Math.max(1, now - shownNanos) / 1e9;

@@ -4,13 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Tells a job that it is to end (Ctrl-C, SIGTERM), and keeps the process alive until it has.
- *
- * <p>Thread-safe: two latches.
- */
+/** Notifies a job of Ctrl-C or SIGTERM, and delays JVM shutdown until the job has finished. Thread-safe. */
 public final class StopSignal implements AutoCloseable {
-    /** A job that does not end is ended. */
+    /** The maximum time by which shutdown is delayed. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final CountDownLatch given = new CountDownLatch(1);
@@ -19,7 +15,7 @@ public final class StopSignal implements AutoCloseable {
 
     private StopSignal() {}
 
-    /** Returns a signal that comes when this process is asked to end. */
+    /** Returns a signal that fires when JVM shutdown begins. */
     public static StopSignal ofProcess() {
         StopSignal signal = new StopSignal();
         Runtime.getRuntime().addShutdownHook(signal.hook);
@@ -37,17 +33,17 @@ public final class StopSignal implements AutoCloseable {
         }
     }
 
-    /** Returns whether it has come. */
+    /** Returns whether the signal has fired. */
     public boolean isGiven() {
         return given.getCount() == 0;
     }
 
-    /** Waits for it, and returns whether it has come. */
+    /** Waits for the signal; returns false on timeout. */
     public boolean await(Duration timeout) throws InterruptedException {
         return given.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Lets the process end: the job has done what it had to. */
+    /** Marks the job as finished, which allows the JVM to exit. */
     @Override
     public void close() {
         obeyed.countDown();
@@ -55,7 +51,7 @@ public final class StopSignal implements AutoCloseable {
             try {
                 Runtime.getRuntime().removeShutdownHook(hook);
             } catch (IllegalStateException e) {
-                // It comes at this moment, and nobody waits for it any more.
+                // Shutdown has just begun; the hook will return immediately.
             }
         }
     }

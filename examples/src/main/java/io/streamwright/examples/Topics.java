@@ -8,21 +8,20 @@ import java.util.Optional;
 
 /** The topics of a job, all with the same number of partitions. */
 public final class Topics {
-    /** As many as there are workers by default. */
+    /** Matches the default number of workers. */
     private static final int DEFAULT_PARTITIONS = 2;
 
     private static final int MAX_PARTITIONS = 1024;
 
-    /** What happened years ago is dated so: by its date a broker would delete it within minutes. */
+    /** The sample data has old timestamps, so default retention would delete it within minutes. */
     private static final Map<String, String> SETTINGS = Map.of("retention.ms", "-1");
 
     private Topics() {}
 
     /**
-     * Creates those topics that do not exist.
+     * Creates any missing topics, and returns the number of partitions per topic.
      *
-     * @return how many partitions each has
-     * @throws UsageException if {@link Option#PARTITIONS} contradicts a topic that exists
+     * @throws UsageException if {@link Option#PARTITIONS} conflicts with an existing topic
      */
     public static int create(LogClient log, List<String> names, Arguments arguments) {
         Optional<TopicSpec> existing = names.stream()

@@ -1,6 +1,6 @@
 package io.streamwright.examples;
 
-/** A job was asked for something that it cannot do: says what was asked, and what can be asked instead. */
+/** Thrown when a job's arguments or input are invalid. The message tells the user what to change. */
 public final class UsageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -8,11 +8,7 @@ import java.time.Duration;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
 
-/**
- * An application that shows its progress while it works off its input.
- *
- * <p>Owner: the thread that runs the job.
- */
+/** A running application with a progress display. Confined to the job's thread. */
 public final class WatchedApp implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -33,9 +29,9 @@ public final class WatchedApp implements AutoCloseable {
     }
 
     /**
-     * Shows progress if it is time to. To be called now and then by whoever feeds the application.
+     * Updates the progress display if an update is due. Call this periodically while producing input.
      *
-     * @param doing what is being done, in a few words
+     * @param doing a short label for the current activity
      * @throws StreamsException if the application has failed
      */
     public void look(String doing) {
@@ -71,9 +67,9 @@ public final class WatchedApp implements AutoCloseable {
     }
 
     /**
-     * As {@link #finish(String)}, unless it is to be given up.
+     * Like {@link #finish(String)}, but can be cancelled.
      *
-     * @param isStopped asked now and then
+     * @param isStopped polled periodically; true cancels the wait
      * @return whether all input is processed and committed
      */
     public boolean finish(String doing, BooleanSupplier isStopped) throws InterruptedException {
@@ -87,15 +83,15 @@ public final class WatchedApp implements AutoCloseable {
         return true;
     }
 
-    /** Returns how far it was when it last showed progress or was finished. */
+    /** Returns the progress as of the last display update or completed {@code finish} call. */
     public AppProgress last() {
         return last;
     }
 
     /**
-     * Commits what is open and ends the application.
+     * Commits open transactions and closes the application.
      *
-     * @throws StreamsException if it has failed, or does not end
+     * @throws StreamsException if the application has failed or does not close in time
      */
     @Override
     public void close() {

@@ -1,7 +1,7 @@
 /**
- * Runnable jobs, one package each; here stands what starts them and what they share. A job builds its topology in one place,
- * so that its test runs the very topology that its command runs. Everything is done on the main thread, but for the threads of
- * the applications themselves.
+ * The launcher and shared code of the example jobs, each of which has its own subpackage. A job builds its topology in
+ * one place, so its test and its command run the same topology. Jobs run on the main thread, and applications on their
+ * own threads.
  */
 @NullMarked
 package io.streamwright.examples;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Runs a broker of Apache Kafka until it is stopped. Immutable. */
+/** Runs a local Kafka broker until the user stops it. */
 public final class BrokerJob implements Job {
     static final Option PORT = Option.value("--port", "N", "where it listens, on 127.0.0.1 only (default: 9092)");
 

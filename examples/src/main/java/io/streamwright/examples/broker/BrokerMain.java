@@ -11,18 +11,17 @@ import java.nio.file.Path;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The main class of the broker's process: prepares the directory the first time, runs the broker, and ends with the process that
- * started it.
+ * The main class of the broker process. Formats the storage on first use, and exits when the parent process does.
  *
- * <p>The broker's classes are reached by reflection, as they are on the class path of that process alone.
+ * <p>Uses reflection because the broker's classes are only on the class path of that process.
  */
 final class BrokerMain {
-    /** What the parent says to have the broker shut down in order. When it says no more, it is gone. */
+    /** The line on standard input that requests a clean shutdown. End of input means that the parent has died. */
     static final String STOP = "stop";
 
     private BrokerMain() {}
 
-    /** Runs a broker: the file of its settings, the directory of its data. */
+    /** Runs a broker. The arguments are its properties file and its data directory. */
     public static void main(String[] arguments) throws ReflectiveOperationException {
         Thread parent = new Thread(BrokerMain::obeyParent, "parent");
         parent.setDaemon(true);

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 
-/** What a broker is told that is alone, on this machine, and there for trying things. */
+/** The configuration of a single-node development broker. */
 final class BrokerSettings {
     private static final String FOREVER = "-1";
 
-    /** What does not depend on the place. */
+    /** Settings that do not depend on ports or directories. */
     private static final Map<String, String> ALONE = Map.ofEntries(
             Map.entry("process.roles", "broker,controller"),
             Map.entry("node.id", "1"),
@@ -24,11 +24,11 @@ final class BrokerSettings {
             Map.entry("transaction.state.log.num.partitions", "4"),
             Map.entry("share.coordinator.state.topic.replication.factor", "1"),
             Map.entry("share.coordinator.state.topic.min.isr", "1"),
-            // After a kill the controller takes the broker back when the old one's session is over.
+            // A killed broker can register again only after its old session has expired.
             Map.entry("broker.session.timeout.ms", "3000"),
             Map.entry("broker.heartbeat.interval.ms", "500"),
             Map.entry("group.initial.rebalance.delay.ms", "0"),
-            // Programs that are tried may date their records anywhere, and be run again after a holiday.
+            // Applications may use arbitrary timestamps and be rerun after a long pause.
             Map.entry("log.retention.ms", FOREVER),
             Map.entry("log.message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE)),
             Map.entry("offsets.retention.minutes", Integer.toString(Integer.MAX_VALUE)),

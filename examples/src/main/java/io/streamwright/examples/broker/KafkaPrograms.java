@@ -8,19 +8,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Programs that come with a broker of Kafka, each to be run in a process of its own: none of their classes is among ours. */
+/** Launches the Kafka broker and its tools in separate JVMs, since they are not on our class path. */
 public final class KafkaPrograms {
-    /** Small and quick to start. */
+    /** Options for a small footprint and fast startup. */
     static final List<String> JVM_OPTIONS = List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     private KafkaPrograms() {}
 
-    /** Returns the process of a program, which can be started: with the classes of the broker's distribution, and no others. */
+    /** Returns a process builder that runs a main class with only the broker's class path. */
     public static ProcessBuilder process(String mainClass, List<String> arguments) {
         return process(JVM_OPTIONS, classPath(), mainClass, arguments);
     }
 
-    /** Returns the process of a program of ours that uses the broker's classes. */
+    /** Returns a process builder that runs a class of this module with the broker's class path added. */
     static ProcessBuilder process(List<String> jvmOptions, Class<?> mainClass, List<String> arguments) {
         return process(
                 jvmOptions,
@@ -39,7 +39,7 @@ public final class KafkaPrograms {
         return new ProcessBuilder(command);
     }
 
-    /** The build writes it beside the directory of our classes. */
+    /** Reads the broker's class path from a file that the build writes next to the classes directory. */
     private static String classPath() {
         Path written = classes().resolveSibling("broker.classpath");
         try {

@@ -23,15 +23,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A broker of Apache Kafka, with its controller, in a process of its own: on the loopback interface, with its data in a directory, where
- * the next one finds it.
+ * A combined Kafka broker and controller in a child process. It listens on the loopback interface and keeps its data
+ * across restarts. The child exits with this process, even if this process is killed.
  *
- * <p>It ends with this process, however that ends.
- *
- * <p>Owner: one thread at a time.
+ * <p>Not thread-safe.
  */
 public final class LocalBroker implements AutoCloseable {
-    /** Has the broker chosen by whoever starts it: any that is free. */
+    /** Selects any free port. */
     public static final int ANY_PORT = 0;
 
     private static final int FIRST_PORT = 12_000;
@@ -60,8 +58,8 @@ public final class LocalBroker implements AutoCloseable {
     /**
      * Starts a broker, and waits until it serves clients.
      *
-     * @param directory where its data is, or will be
-     * @param port where it listens, or {@link #ANY_PORT}
+     * @param directory the broker's directory, created if necessary
+     * @param port the listener port, or {@link #ANY_PORT}
      * @throws UsageException if the port or the directory is in use
      */
     public static LocalBroker start(Path directory, int port) throws IOException, InterruptedException {
@@ -80,7 +78,7 @@ public final class LocalBroker implements AutoCloseable {
         return broker;
     }
 
-    /** A broker locks its data, as long as it lives. */
+    /** Checks the lock that a running broker holds on its data directory. */
     private static void requireUnused(Path directory) throws IOException {
         try (FileChannel file = FileChannel.open(
                         data(directory).resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -107,8 +105,8 @@ public final class LocalBroker implements AutoCloseable {
     }
 
     /**
-     * Looks below the ports that the system gives to clients: one that looks for a broker that is down could be given the broker's own port,
-     * be connected with itself, and keep the broker from coming back.
+     * Picks a port below the ephemeral range. Otherwise a client that reconnects while the broker is down could be
+     * assigned the broker's port, connect to itself and prevent the restart.
      */
     private static int anyFreePort() throws IOException {
         SplittableRandom random = new SplittableRandom();
@@ -117,7 +115,7 @@ public final class LocalBroker implements AutoCloseable {
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (BindException taken) {
-                // by somebody else: there are many others
+                // In use; try another port.
             }
         }
         throw new IOException("no port from " + FIRST_PORT + " to " + END_OF_PORTS + " is free");
@@ -175,19 +173,19 @@ public final class LocalBroker implements AutoCloseable {
         return process.pid();
     }
 
-    /** Returns where it says what happens to it. */
+    /** Returns the file that receives the broker's log output. */
     public Path logFile() {
         return logFile(directory);
     }
 
-    /** Returns the end of its log. */
+    /** Returns the last lines of the broker's log output. */
     public String lastWords() throws IOException {
         List<String> lines = Files.readAllLines(logFile());
         return String.join(
                 System.lineSeparator(), lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size()));
     }
 
-    /** Waits until it ends by itself, and returns whether it has. */
+    /** Waits for the process to exit; returns false on timeout. */
     boolean awaitEnd(Duration timeout) throws InterruptedException {
         return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -201,20 +199,20 @@ public final class LocalBroker implements AutoCloseable {
         awaitServing();
     }
 
-    /** Has it shut down in order; by force if that takes too long. */
+    /** Shuts the broker down cleanly, or kills it if that times out. */
     public void stop() throws InterruptedException {
         try {
             process.getOutputStream().write((BrokerMain.STOP + "\n").getBytes(UTF_8));
             process.getOutputStream().flush();
         } catch (IOException e) {
-            // It has ended, or is ended below.
+            // The process has already exited, or is killed below.
         }
         if (!awaitEnd(STOP_LIMIT)) {
             kill();
         }
     }
 
-    /** Ends it with SIGKILL. */
+    /** Kills the broker with SIGKILL. */
     public void kill() throws InterruptedException {
         process.destroyForcibly();
         if (!awaitEnd(STOP_LIMIT)) {
@@ -222,7 +220,7 @@ public final class LocalBroker implements AutoCloseable {
         }
     }
 
-    /** Stops it; its data stays. */
+    /** Stops the broker and keeps its data. */
     @Override
     public void close() {
         try {

@@ -1,6 +1,6 @@
 /**
- * Runs a broker of Apache Kafka on this machine, for trying things. The broker has a process and a class path of its own; the thread that
- * runs the job starts, watches and ends it.
+ * Runs a local Kafka broker for development. The broker has its own process and class path, and is controlled from the
+ * job's thread.
  */
 @NullMarked
 package io.streamwright.examples.broker;

@@ -5,46 +5,42 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The topics of a ledger, and the log they are on: what chaos can do there depends on the log.
- *
- * <p>Owner: the thread that runs the job.
- */
+/** The log, embedded or Kafka, that holds the ledger's topics in a chaos run. Confined to the job's thread. */
 interface Books extends AutoCloseable {
 
-    /** Returns where they are, for a person. */
+    /** Returns a human-readable location of the topics. */
     String place();
 
-    /** Returns how many processes book at once. */
+    /** Returns the number of concurrent ledger processes. */
     int ledgers();
 
     /**
-     * Returns the options by which a ledger finds its books and its place among the others.
+     * Returns the command-line options that set a ledger process's log, data directory and role.
      *
-     * @param number which ledger, from 0; this one writes the payments too
+     * @param number the index of the process; process 0 also produces the payments
      */
     List<String> optionsOf(int number);
 
-    /** Returns how many partitions topics get that do not exist yet, unless the user says so; empty if that is left to the ledger. */
+    /** Returns the default partition count for new topics; empty to let the ledger job choose. */
     default Optional<String> partitionsOfNewTopics() {
         return Optional.empty();
     }
 
-    /** Returns whether the log is a server of this job's own, so that it may be restarted. */
+    /** Returns whether this job started the broker and may therefore restart it. */
     default boolean mayRestart() {
         return false;
     }
 
     /**
-     * Ends the log's server and starts it again.
+     * Restarts the broker.
      *
-     * @param byForce with SIGKILL instead of in order
+     * @param byForce whether to use SIGKILL instead of a clean shutdown
      */
     default void restart(boolean byForce) throws IOException, InterruptedException {
         throw new UnsupportedOperationException("no server of ours: " + place());
     }
 
-    /** Prints what is right and wrong with the books, which are at rest; returns whether all is right. */
+    /** Audits the topics after the ledgers have stopped, prints the findings and returns whether all passed. */
     boolean audit(Console console) throws IOException, InterruptedException;
 
     @Override

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Kills ledgers with SIGKILL at random moments, lets one finish in the end, and audits the books. Immutable. */
+/** Kills ledger processes with SIGKILL at random times, then lets one finish and audits the results. */
 public final class ChaosJob implements Job {
     private static final Option KILLS = Option.value("--kills", "N", "how often a ledger is killed (default: 20)");
     private static final Option SEED =
@@ -38,7 +38,7 @@ public final class ChaosJob implements Job {
     private static final long MAX_RATE = 1_000_000;
     private static final long DEFAULT_RATE = 10_000;
     private static final long DEFAULT_RATE_OF_KAFKA = 2_000;
-    /** More than are ever written before the last kill: no ledger that is to be killed ends by itself. */
+    /** A payment count large enough that no ledger finishes before it is killed. */
     private static final String ENDLESS = "1000000000";
 
     @Override
@@ -122,7 +122,7 @@ public final class ChaosJob implements Job {
                 .orElseGet(() -> new EmbeddedBooks(data));
     }
 
-    /** Old books would hide what is lost of the new ones. */
+    /** Returns an empty directory, since data from an earlier run could mask lost records. */
     private static DataDirectory emptyDirectory(Arguments arguments, Console console, long seed) throws IOException {
         if (!arguments.has(DATA)) {
             Path parent = DataDirectory.of(arguments, console, "chaos").path();
@@ -155,9 +155,9 @@ public final class ChaosJob implements Job {
     }
 
     /**
-     * What is to happen to the ledgers and to their log. Immutable.
+     * The schedule of ledger kills and broker restarts.
      *
-     * @param rate payments written in a second
+     * @param rate payments produced per second
      */
     private record Plan(long kills, long restarts, long seed, long rate) {
 
@@ -186,7 +186,7 @@ public final class ChaosJob implements Job {
             for (long number = 1; number <= kills; number++) {
                 ledgers.killOne(random, number + " of " + kills);
                 ledgers.startMissing(pace);
-                // Evenly between the kills.
+                // Spread the restarts evenly between the kills.
                 while (books.mayRestart() && restarted < (restarts + 1) * number / (kills + 1)) {
                     restarted++;
                     restart(books, restarted % 2 == 1, restarted + " of " + restarts, console);

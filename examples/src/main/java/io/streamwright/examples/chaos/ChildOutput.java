@@ -15,11 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a process prints, of which the end is kept.
- *
- * <p>Thread-safe: one thread reads, another one asks, under the lock of this object.
- */
+/** Keeps the last lines of a child process's output. Thread-safe: guarded by {@code this}. */
 final class ChildOutput {
     private static final int LINES_KEPT = 40;
 
@@ -29,20 +25,12 @@ final class ChildOutput {
     private final CountDownLatch ended = new CountDownLatch(1);
     private @Nullable String lastReport;
 
-    /**
-     * Makes an output without a line.
-     *
-     * @param isReport tells lines that say how far the process is
-     */
+    /** Creates an empty buffer that recognizes progress lines with {@code isReport}. */
     ChildOutput(Predicate<String> isReport) {
         this.isReport = isReport;
     }
 
-    /**
-     * Reads to the end, which comes when the process ends.
-     *
-     * @param log gets all lines, behind those it has
-     */
+    /** Reads output until the process exits, appending every line to {@code log}. */
     void readAll(BufferedReader source, Path log) {
         try (source;
                 BufferedWriter copy =
@@ -70,17 +58,17 @@ final class ChildOutput {
         }
     }
 
-    /** Counted down when the process has said for the first time how far it is. */
+    /** Returns a latch that is released by the first progress line. */
     CountDownLatch reported() {
         return reported;
     }
 
-    /** Counted down when all is read. */
+    /** Returns a latch that is released at the end of the output. */
     CountDownLatch ended() {
         return ended;
     }
 
-    /** Returns the last line that says how far the process is; empty if there was none. */
+    /** Returns the latest progress line, if any. */
     synchronized Optional<String> lastReport() {
         return Optional.ofNullable(lastReport);
     }

@@ -16,14 +16,14 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.serialization.BytesDeserializer;
 
 /**
- * Reads topics with {@code kafka-console-consumer}, read-committed: a judge who knows nothing of this library. All topics are read at the
- * same time, each by a process of its own.
+ * Reads committed records with {@code kafka-console-consumer}, so that the audit does not rely on this library's
+ * reader. Topics are read concurrently, one process each.
  *
- * <p>Owner: the thread that audits.
+ * <p>Confined to the auditing thread.
  */
 final class ConsoleConsumers implements CommittedRecords, AutoCloseable {
     private static final String PROGRAM = "org.apache.kafka.tools.consumer.ConsoleConsumer";
-    /** A topic at rest has ended when nothing has come for so long. */
+    /** A topic counts as fully read after this long without a record. */
     private static final String QUIET_MS = "10000";
     /** Written as {@code \x09} where it is part of a key or value. */
     private static final String SEPARATOR = "\t";
@@ -37,11 +37,7 @@ final class ConsoleConsumers implements CommittedRecords, AutoCloseable {
         this.directory = directory;
     }
 
-    /**
-     * Begins to read.
-     *
-     * @param directory where what each consumer prints goes, and its log
-     */
+    /** Starts one consumer per topic, with its output and log files in {@code directory}. */
     static ConsoleConsumers start(String address, List<String> topics, Path directory) throws IOException {
         ConsoleConsumers started = new ConsoleConsumers(directory);
         for (String topic : topics) {

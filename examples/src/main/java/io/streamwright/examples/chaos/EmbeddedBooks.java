@@ -11,11 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Books on the embedded log, which dies with the one process that has it open. Immutable.
- *
- * @param data where they are
- */
+/** Ledger topics on the embedded log, which runs inside the single ledger process and is killed with it. */
 record EmbeddedBooks(DataDirectory data) implements Books {
     @Override
     public String place() {

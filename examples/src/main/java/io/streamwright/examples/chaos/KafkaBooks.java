@@ -13,11 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Books on Apache Kafka, which several ledgers share.
- *
- * <p>Owner: the thread that runs the job.
- */
+/** Ledger topics on Kafka, shared by several ledger processes. Confined to the job's thread. */
 final class KafkaBooks implements Books {
     private static final int LEDGERS = 3;
     /** Two for each ledger. */
@@ -33,16 +29,12 @@ final class KafkaBooks implements Books {
         this.broker = broker;
     }
 
-    /**
-     * Returns books on brokers that somebody else runs.
-     *
-     * @param directory where the ledgers keep their state
-     */
+    /** Uses an existing cluster. The ledgers keep their state under {@code directory}. */
     static KafkaBooks on(String address, Path directory) {
         return new KafkaBooks(directory, address, Optional.empty());
     }
 
-    /** Returns books on a broker that is started here, and ends with them. */
+    /** Starts a local broker, which is stopped on {@link #close}. */
     static KafkaBooks onBrokerOfOurs(Path directory) throws IOException, InterruptedException {
         LocalBroker broker = LocalBroker.start(directory.resolve("broker"), LocalBroker.ANY_PORT);
         return new KafkaBooks(directory, broker.address(), Optional.of(broker));

@@ -4,18 +4,16 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * When to kill a process. Immutable.
+ * The time at which to kill a process.
  *
- * @param duringStart whether the time counts from the start of the process, so that it may hit the recovery of its log and its
- *     stores; otherwise from its first word about its work, so that it hits writing, processing and committing
- * @param delay how long after that
+ * @param duringStart if true, the delay counts from process start, to hit log and store recovery; if false, from the
+ *     first progress line, to hit producing, processing and committing
  */
 record KillMoment(boolean duringStart, Duration delay) {
     private static final double SHARE_DURING_START = 0.25;
     private static final int MAX_START_MS = 1_500;
     private static final int MAX_WORK_MS = 3_000;
 
-    /** Draws a moment. */
     static KillMoment draw(SplittableRandom random) {
         boolean duringStart = random.nextDouble() < SHARE_DURING_START;
         return new KillMoment(

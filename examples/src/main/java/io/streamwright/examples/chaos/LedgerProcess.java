@@ -11,13 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A ledger that runs in a process of its own, and never outlives this one.
- *
- * <p>Owner: the thread that started it.
- */
+/** A ledger job in a child process, which is killed at JVM shutdown. Confined to the thread that started it. */
 final class LedgerProcess implements AutoCloseable {
-    /** A small heap: what is killed must not be slow to start. */
+    /** Options for fast startup, since the process is restarted often. */
     private static final List<String> JVM_OPTIONS = List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     private static final Duration PROMPTLY = Duration.ofSeconds(30);
@@ -35,9 +31,9 @@ final class LedgerProcess implements AutoCloseable {
     }
 
     /**
-     * Starts a ledger, as {@code examples/run ledger} with these options would.
+     * Starts the equivalent of {@code examples/run ledger} with the given options.
      *
-     * @param directory gets a log, named as the ledger, of what it prints
+     * @param directory the directory for the output file, {@code <name>.log}
      */
     static LedgerProcess start(Path home, List<String> options, Path directory, String name) throws IOException {
         List<String> command = new ArrayList<>();
@@ -47,7 +43,8 @@ final class LedgerProcess implements AutoCloseable {
         command.addAll(List.of(Main.class.getName(), "ledger"));
         command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        // RocksDB unpacks its library there, 15 MB, which one that is killed cannot delete: the next one does.
+        // A killed process leaves RocksDB's 15 MB native library behind. In a fixed directory, the next one replaces
+        // it.
         Path library = Files.createDirectories(directory.resolve(name + "-library"));
         builder.environment().put("ROCKSDB_SHAREDLIB_DIR", library.toString());
         Process process = builder.start();
@@ -68,9 +65,9 @@ final class LedgerProcess implements AutoCloseable {
     }
 
     /**
-     * Waits until it has said for the first time how far it is, and returns whether it has.
+     * Waits for the first progress line; returns false if the process exits first.
      *
-     * @throws IllegalStateException if it lives and says nothing
+     * @throws IllegalStateException on timeout
      */
     boolean awaitWork(Duration patience) throws InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
@@ -91,7 +88,7 @@ final class LedgerProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** Asks it to end, with SIGTERM, waits until it has, and returns whether it did so in order. */
+    /** Sends SIGTERM, waits for the process to exit, and returns whether it shut down cleanly. */
     boolean stop() throws InterruptedException {
         process.toHandle().destroy();
         awaitEnd(STOP);
@@ -104,15 +101,15 @@ final class LedgerProcess implements AutoCloseable {
         awaitEnd(PROMPTLY);
     }
 
-    /** By the handle, as the process itself would close what it printed before that is read. */
+    /** Uses the handle because {@link Process#destroyForcibly} would close the output before it is fully read. */
     private void sendKill() {
         process.toHandle().destroyForcibly();
     }
 
     /**
-     * Waits until the process has ended by itself, and returns its exit code.
+     * Waits for the process to exit, and returns its exit code.
      *
-     * @throws IllegalStateException if it does not
+     * @throws IllegalStateException on timeout
      */
     int awaitEnd(Duration timeout) throws InterruptedException {
         if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -128,12 +125,12 @@ final class LedgerProcess implements AutoCloseable {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    /** Returns what it said last about how far it is. */
+    /** Returns the latest progress line, if any. */
     Optional<String> lastReport() {
         return output.lastReport();
     }
 
-    /** Returns the end of what it printed. */
+    /** Returns the last lines of output. */
     String lastWords() {
         return String.join(System.lineSeparator(), output.tail());
     }

@@ -10,11 +10,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/**
- * The ledgers that share some books, each in a process of its own.
- *
- * <p>Owner: the thread that runs the job.
- */
+/** The ledger processes of a chaos run. Confined to the job's thread. */
 final class Ledgers implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration FINISH = Duration.ofMinutes(15);
@@ -27,10 +23,10 @@ final class Ledgers implements AutoCloseable {
     private int lastStarted;
 
     /**
-     * Makes ledgers, of which none runs.
+     * Creates the set without starting any process.
      *
-     * @param options what each is told, beside where its books are
-     * @param directory where the log of each goes
+     * @param options options for every process, in addition to {@link Books#optionsOf}
+     * @param directory the directory for the processes' output files
      */
     Ledgers(Console console, Books books, List<String> options, Path directory) {
         this.console = console;
@@ -40,9 +36,9 @@ final class Ledgers implements AutoCloseable {
     }
 
     /**
-     * Starts those that do not run.
+     * Starts the processes that are not running.
      *
-     * @param pace says how many payments to write, and how fast
+     * @param pace the options that set the number and rate of payments
      */
     void startMissing(List<String> pace) throws IOException, InterruptedException {
         boolean first = running.isEmpty();
@@ -67,7 +63,7 @@ final class Ledgers implements AutoCloseable {
         return started;
     }
 
-    /** Kills one of them: the one that starts, or any while it works. */
+    /** Kills either the newest process during its startup, or a random one while it is processing. */
     void killOne(SplittableRandom random, String which) throws InterruptedException {
         KillMoment moment = KillMoment.draw(random);
         int victim = moment.duringStart() ? lastStarted : random.nextInt(books.ledgers());
@@ -109,7 +105,7 @@ final class Ledgers implements AutoCloseable {
         requireAlive(process(number).awaitWork(PATIENCE), number, "it began to work");
     }
 
-    /** Has all of them end in order, when they have begun to work. */
+    /** Shuts each process down cleanly once it has reported progress. */
     void stopAll() throws InterruptedException {
         for (int number : List.copyOf(running.keySet())) {
             awaitWork(number);
@@ -123,7 +119,7 @@ final class Ledgers implements AutoCloseable {
         }
     }
 
-    /** Lets one book what is left, and returns whether it ended well. */
+    /** Runs one ledger on the remaining payments, and returns whether it exited with code 0. */
     boolean finish(List<String> pace) throws IOException, InterruptedException {
         LedgerProcess ledger = start(0, pace);
         int exitCode = ledger.awaitEnd(FINISH);

@@ -1,6 +1,6 @@
 /**
- * Kills the ledger again and again and audits what is left. The main thread starts, watches and kills processes; one thread for
- * each process reads what it prints.
+ * Repeatedly kills the ledger example and audits its results. The main thread controls the child processes, and one
+ * thread per child reads its output.
  */
 @NullMarked
 package io.streamwright.examples.chaos;

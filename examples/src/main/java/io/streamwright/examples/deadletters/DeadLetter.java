@@ -12,12 +12,12 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * A line that was not processed. Immutable.
+ * A record from the dead letter topic.
  *
- * @param place topic, partition and offset of the line
- * @param exception class of what was thrown
- * @param reason its message
- * @param line the line as it was read
+ * @param place the topic, partition and offset of the failed record
+ * @param exception the exception's class name
+ * @param reason the exception's message
+ * @param line the original input line
  */
 record DeadLetter(String place, String exception, String reason, String line) {
     private static final String HEADER = "__streams.errors.";

@@ -27,7 +27,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.DoubleDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/** Processes a file of earthquakes and puts its malformed lines aside. Immutable. */
+/** Processes a file of earthquakes, sending malformed lines to a dead letter topic. */
 public final class DeadLettersJob implements Job {
     static final Option INPUT =
             Option.value("--input", "FILE", "file of earthquakes (default: examples/data/earthquakes.csv)");
@@ -138,7 +138,7 @@ public final class DeadLettersJob implements Job {
         return strongest;
     }
 
-    /** Every line is a heading, a quake or a dead letter: none is lost, and none is there twice. */
+    /** Checks that headers, quakes and dead letters add up to the input, with no duplicate dead letters. */
     private static boolean isComplete(LogClient log, List<DeadLetter> letters, Console console) {
         List<String> lines = values(log, QuakeProgram.LINES);
         long headings = lines.stream().filter(Quake::isHeading).count();

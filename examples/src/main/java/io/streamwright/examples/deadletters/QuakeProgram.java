@@ -21,16 +21,16 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
 
-/** From lines of a file to the strongest earthquake of each region, and to dead letters. */
+/** The topology that parses CSV lines and finds the strongest earthquake per region. */
 final class QuakeProgram {
     static final String APPLICATION_ID = "dead-letters";
     /** Lines of the file, without a key. */
     static final String LINES = "quake-lines";
-    /** By id, the magnitude of each quake that was read. */
+    /** The magnitude of each valid quake, keyed by id and region. */
     static final String QUAKES = "quakes";
-    /** By region, the magnitude of the strongest quake: the last record of a region holds. */
+    /** Updates of the highest magnitude, keyed by region. */
     static final String STRONGEST = "strongest-quakes";
-    /** Lines that are malformed, or say what cannot be, with the reason in their headers. */
+    /** Lines that are malformed or have out-of-range values, with the reason in the record headers. */
     static final String DEAD_LETTERS = "quake-dead-letters";
 
     static final List<String> TOPICS = List.of(LINES, QUAKES, STRONGEST, DEAD_LETTERS);
@@ -64,7 +64,7 @@ final class QuakeProgram {
         return Serdes.serdeFrom(none, new QuakeDeserializer());
     }
 
-    /** Has what cannot be read or processed dropped, with a dead letter in the same transaction. */
+    /** Configures the handlers to skip failed records and write dead letters in the same transaction. */
     static Properties with(Properties settings) {
         settings.put(
                 StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG, LogAndContinueExceptionHandler.class);

@@ -1,6 +1,6 @@
 /**
- * Reads a file of which some lines are malformed: these go to a topic of dead letters, each with the reason, and the rest is processed.
- * The main thread copies lines from the file into a topic while the application's workers read them.
+ * Demonstrates a dead letter topic on a file with malformed lines. The main thread copies the file to a topic while the
+ * application's workers process it.
  */
 @NullMarked
 package io.streamwright.examples.deadletters;

@@ -4,12 +4,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
-/**
- * The delays of some flights together. Immutable.
- *
- * @param flights how many
- * @param minutes sum of their delays
- */
+/** A count of flights and their total delay in minutes. */
 record Delays(long flights, long minutes) {
     static final Delays NONE = new Delays(0, 0);
 
@@ -36,15 +31,10 @@ record Delays(long flights, long minutes) {
         return Serdes.serdeFrom((topic, delays) -> delays.toBytes(), (topic, bytes) -> read(ByteBuffer.wrap(bytes)));
     }
 
-    /**
-     * The delays of an airport on one day, beside all of that airport. Immutable.
-     *
-     * @param day those of the day
-     * @param usual those of all days
-     */
+    /** An airport's delays on one day, paired with its delays over all days. */
     record Compared(Delays day, Delays usual) {
 
-        /** Returns how many minutes later than usual a flight of the day was, on the average. */
+        /** Returns the day's mean delay minus the overall mean delay, in minutes. */
         double excess() {
             return day.mean() - usual.mean();
         }

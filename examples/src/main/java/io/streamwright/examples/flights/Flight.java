@@ -11,12 +11,10 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
 /**
- * A flight, as a line of the file says. Immutable.
+ * A flight parsed from a CSV line.
  *
- * @param departureMs when it left, in milliseconds since the epoch, as if all clocks showed the same time
- * @param delayMinutes how late it was; less than 0 if it was early
- * @param origin where it came from
- * @param line the line
+ * @param departureMs the local departure time interpreted as UTC, in epoch milliseconds
+ * @param delayMinutes the delay; negative if the flight was early
  */
 record Flight(long departureMs, int delayMinutes, String origin, String line) {
     private static final DateTimeFormatter DEPARTURE = DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm");
@@ -47,7 +45,7 @@ record Flight(long departureMs, int delayMinutes, String origin, String line) {
         }
     }
 
-    /** Returns how flights are kept: as their lines. */
+    /** Returns a serde that stores a flight as its CSV line. */
     static Serde<Flight> serde() {
         return Serdes.serdeFrom(
                 (topic, flight) -> flight.line.getBytes(UTF_8), (topic, bytes) -> parse(new String(bytes, UTF_8)));

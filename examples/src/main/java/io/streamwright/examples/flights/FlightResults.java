@@ -11,12 +11,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/**
- * What is known of the delays. Immutable.
- *
- * @param usual by airport
- * @param days by airport and start of the day
- */
+/** The results of the flights example: delays per airport, and per airport and day. */
 record FlightResults(Map<String, Delays> usual, Map<AirportDay, Compared> days) {
     private static final long DAY_MS = FlightsProgram.DAY.toMillis();
 
@@ -25,7 +20,7 @@ record FlightResults(Map<String, Delays> usual, Map<AirportDay, Compared> days) 
         days = Map.copyOf(days);
     }
 
-    /** Reads what the application has committed. */
+    /** Reads the application's committed output. */
     static FlightResults read(LogClient log) {
         Map<AirportDay, Compared> days = new HashMap<>();
         last(log, FlightsProgram.COMPARED, FlightsProgram.AIRPORT_AND_DAY, Compared.serde())
@@ -44,7 +39,7 @@ record FlightResults(Map<String, Delays> usual, Map<AirportDay, Compared> days) 
         return last;
     }
 
-    /** Reckons the results without streams, from all flights on the input topic: what the application must come to. */
+    /** Computes the expected results directly from the input topic. */
     static FlightResults plain(LogClient log) {
         Map<String, Delays> usual = new HashMap<>();
         Map<AirportDay, Delays> days = new TreeMap<>();
@@ -65,16 +60,11 @@ record FlightResults(Map<String, Delays> usual, Map<AirportDay, Compared> days) 
         return new FlightResults(usual, compared);
     }
 
-    /** Returns how many flights there are. */
     long flights() {
         return usual.values().stream().mapToLong(Delays::flights).sum();
     }
 
-    /**
-     * An airport on one day. Immutable.
-     *
-     * @param startMs of the day
-     */
+    /** An airport and the day that begins at {@code startMs}. */
     record AirportDay(String airport, long startMs) implements Comparable<AirportDay> {
         @Override
         public int compareTo(AirportDay other) {

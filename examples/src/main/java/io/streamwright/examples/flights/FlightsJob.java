@@ -22,12 +22,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Shows a foreign-key join over flights and their delays. Immutable. */
+/** Demonstrates a foreign-key join on flight delays. */
 public final class FlightsJob implements Job {
     static final Option INPUT = Option.value("--input", "FILE", "file of flights (default: examples/data/flights.csv)");
 
     private static final int SHOWN = 8;
-    /** Fewer flights say little about a day. */
+    /** Days with fewer flights are not representative and are omitted from the report. */
     private static final int FEWEST_FLIGHTS = 5;
 
     @Override

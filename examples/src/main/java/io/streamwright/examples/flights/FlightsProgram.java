@@ -21,20 +21,20 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
-/** From flights, by airport, to the delays of each airport and day beside those that are usual there. */
+/** The topology that joins each airport's daily delays with its overall delays. */
 final class FlightsProgram {
     static final String APPLICATION_ID = "flights";
-    /** By airport of origin, the line of each flight. */
+    /** CSV lines, keyed by origin airport. */
     static final String LINES = "flights-by-airport";
-    /** By airport, the delays of all its flights: the last record of an airport holds. */
+    /** Updates of the overall delays, keyed by airport. */
     static final String USUAL = "usual-delays";
-    /** By airport and day, the delays of the day beside the usual ones: the last record holds. */
+    /** Updates of the join result, keyed by airport and day. */
     static final String COMPARED = "delays-of-days";
 
     static final List<String> TOPICS = List.of(LINES, USUAL, COMPARED);
 
     static final Duration DAY = Duration.ofDays(1);
-    /** The file is in no order of time: a flight may come a season late. */
+    /** The grace period. The file is not sorted by time, so a flight may be months out of order. */
     private static final Duration LATEST = Duration.ofDays(120);
 
     static final Serde<Windowed<String>> AIRPORT_AND_DAY =

@@ -17,13 +17,13 @@ import org.apache.kafka.common.utils.Bytes;
 /** Counts the readings of each sensor: one task for each partition, each with a store and a transaction of its own. */
 final class CountProgram {
     static final String APPLICATION_ID = "handlers";
-    /** By sensor, what it read. */
+    /** Readings, keyed by sensor. */
     static final String READINGS = "readings";
-    /** By sensor, how many readings it has sent, after each of them. */
+    /** The running count after each reading, keyed by sensor. */
     static final String COUNTS = "counts";
 
     static final List<String> TOPICS = List.of(READINGS, COUNTS);
-    /** A task that nothing happens to, and one for each category. */
+    /** One task per error category, plus one that never fails. */
     static final int TASKS = 6;
 
     private CountProgram() {}
@@ -50,7 +50,7 @@ final class CountProgram {
         return settings;
     }
 
-    /** Returns the name of the task of a partition. */
+    /** Returns the task id for a partition. */
     static String task(int partition) {
         return "0_" + partition;
     }

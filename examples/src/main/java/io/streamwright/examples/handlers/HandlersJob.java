@@ -26,13 +26,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Has a failure of each category happen to a task, and shows what became of it and of the others. Immutable. */
+/** Injects an error of each category into a different task, and shows the effect on all tasks. */
 public final class HandlersJob implements Job {
     private static final Option STATE = Option.value(
             Option.DATA.name(), "DIR", "where the local state is kept (default: data/handlers in the project)");
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** The task that nothing ever happens to. */
+    /** The task into which no error is injected. */
     private static final int LUCKY = 0;
 
     private static final int NOT_YET = -1;
@@ -78,11 +78,7 @@ public final class HandlersJob implements Job {
         }
     }
 
-    /**
-     * One run of the job.
-     *
-     * <p>Owner: the thread that runs it.
-     */
+    /** One run of the job. Confined to the job's thread. */
     private static final class Show {
         private final Properties settings;
         private final Readings readings;
@@ -129,7 +125,7 @@ public final class HandlersJob implements Job {
             }
         }
 
-        /** Something happens to a task while readings come in, until it has committed again and all the others have, too. */
+        /** Injects a recoverable error, and produces input until every task has committed again. */
         private void passes(Mishap mishap) throws InterruptedException {
             tell(mishap);
             int asked = witness.answered();
@@ -157,7 +153,7 @@ public final class HandlersJob implements Job {
                     .allMatch(task -> now.commits().get(task) > before.commits().get(task));
         }
 
-        /** Something happens that no task gets over by itself. */
+        /** Injects a fatal error, waits for the application to stop, then clears the fault and restarts it. */
         private void stops(Mishap mishap) throws InterruptedException {
             tell(mishap);
             int asked = witness.answered();

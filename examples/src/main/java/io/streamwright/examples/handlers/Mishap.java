@@ -15,19 +15,17 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
 /**
- * Something that happens to one task. Immutable.
+ * An error to inject into one task.
  *
- * @param category what it means for the task's transaction
- * @param story what happens, in words
- * @param task partition of the task that it happens to
- * @param call which call of the log fails
- * @param times how often it fails in a row; 0: until somebody helps
- * @param failure what the log throws
+ * @param story a description for the user
+ * @param task the partition of the affected task
+ * @param call the log operation that fails
+ * @param times the number of consecutive failures; 0 to fail until the fault is disarmed
  */
 record Mishap(
         ErrorCategory category, String story, int task, LogCall call, int times, Supplier<RuntimeException> failure) {
 
-    /** One of each category that a task gets over by itself. */
+    /** One error for each category from which a task recovers automatically. */
     static final List<Mishap> PASSING = List.of(
             new Mishap(
                     ErrorCategory.PRODUCER_RETRIABLE,
@@ -58,7 +56,7 @@ record Mishap(
                     1,
                     () -> new ProducerFencedException("there is a newer producer with this transactional id")));
 
-    /** One that somebody has to help with. */
+    /** An error that requires operator intervention. */
     static final Mishap LASTING = new Mishap(
             ErrorCategory.INVALID_CONFIGURATION,
             "the right to write the topic " + CountProgram.COUNTS + " is taken away",
@@ -67,7 +65,7 @@ record Mishap(
             0,
             () -> new TopicAuthorizationException(Set.of(CountProgram.COUNTS)));
 
-    /** Lets it happen, from the task's next call on. */
+    /** Arms the fault, starting with the task's next call. */
     Fault strike(FaultyLog log) {
         FaultBuilder fault = log.at(call).ofWriter(CountProgram.writer(task));
         return (times == 0 ? fault.always() : fault.times(times)).fail(failure);

@@ -11,11 +11,7 @@ import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * Writes readings of some sensors, and checks what was counted.
- *
- * <p>Owner: the thread that runs the job.
- */
+/** Produces sensor readings and verifies the resulting counts. Confined to the job's thread. */
 final class Readings implements AutoCloseable {
     /** Enough that every partition has some. */
     private static final int SENSORS = 60;
@@ -30,7 +26,7 @@ final class Readings implements AutoCloseable {
                 TopicWriter.open(log, CountProgram.READINGS, new StringSerializer(), new LongSerializer(), "sensors");
     }
 
-    /** Has each sensor send a reading. */
+    /** Writes and commits one reading per sensor. */
     void write() {
         rounds++;
         for (int sensor = 0; sensor < SENSORS; sensor++) {
@@ -43,7 +39,7 @@ final class Readings implements AutoCloseable {
         return rounds * SENSORS;
     }
 
-    /** Returns how many readings were counted in order: what is lost, doubled or out of order does not count. */
+    /** Returns the number of output records whose count is exactly one more than the sensor's previous count. */
     long countedOnce() {
         Map<String, Long> last = new HashMap<>();
         long once = 0;
@@ -57,7 +53,7 @@ final class Readings implements AutoCloseable {
         return once;
     }
 
-    /** Returns how many counts there are. */
+    /** Returns the number of output records. */
     long counts() {
         long counts = 0;
         try (TopicReader<String, Long> reader =

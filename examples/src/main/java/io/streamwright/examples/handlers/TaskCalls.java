@@ -8,12 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Counts the calls of each task that tell how its transactions end.
+ * Counts each task's commits, aborts and producer initializations.
  *
- * <p>Owner: the thread that runs the job; the log counts on its own threads.
+ * <p>Confined to the job's thread; the log updates the counters from its own threads.
  */
 final class TaskCalls {
-    /** Far more than it ever takes. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final List<Fault> commits;
@@ -38,7 +37,7 @@ final class TaskCalls {
         return watched;
     }
 
-    /** Waits until a task has committed once more than it had. */
+    /** Waits until the task has committed at least once since the snapshot {@code before}. */
     void awaitCommit(int task, Counts before) throws InterruptedException {
         commits.get(task).awaitFired(before.commits().get(task) + 1, PATIENCE);
     }
@@ -52,11 +51,9 @@ final class TaskCalls {
     }
 
     /**
-     * How often each task did what, by its partition. Immutable.
+     * A snapshot of the counters, indexed by partition.
      *
-     * @param commits transactions that were committed
-     * @param aborts transactions that were aborted
-     * @param openings how often the transactional id was opened
+     * @param openings the number of times the transactional id was opened
      */
     record Counts(List<Integer> commits, List<Integer> aborts, List<Integer> openings) {
         Counts {

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A handler that answers as the one by default does, and remembers. A program would alert somebody here, or decide otherwise.
+ * An error handler that delegates to the default handler and records its responses. A real application could raise an
+ * alert or choose a different response here.
  *
- * <p>Thread-safe: workers ask it, and keep what they asked in a list that is copied when it changes.
+ * <p>Thread-safe, since all workers call it.
  */
 final class Witness implements TransactionErrorHandler {
     private final TransactionErrorHandler rules = new CategoryTransactionErrorHandler();
@@ -23,7 +24,7 @@ final class Witness implements TransactionErrorHandler {
         return response;
     }
 
-    /** Returns the answers from one on, in the order in which they were given. */
+    /** Returns the recorded responses in order, starting at {@code index}. */
     List<Answer> answersFrom(int index) {
         List<Answer> given = List.copyOf(answers);
         return given.subList(index, given.size());
@@ -33,12 +34,7 @@ final class Witness implements TransactionErrorHandler {
         return answers.size();
     }
 
-    /**
-     * What was asked and answered. Immutable.
-     *
-     * @param question the error
-     * @param response the answer
-     */
+    /** An error and the handler's response to it. */
     record Answer(TransactionErrorContext question, TransactionErrorResponse response) {
         @Override
         public String toString() {

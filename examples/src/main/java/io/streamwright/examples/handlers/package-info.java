@@ -1,6 +1,6 @@
 /**
- * Shows what becomes of a failure of each category: the log below the application fails on purpose, one task after the other, and the
- * other tasks go on meanwhile. The main thread feeds the application and watches.
+ * Demonstrates each error category by injecting log failures into one task at a time while the others keep running. The
+ * main thread produces the input and observes the application.
  */
 @NullMarked
 package io.streamwright.examples.handlers;

@@ -3,11 +3,7 @@ package io.streamwright.examples.ledger;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.state.KeyValueStore;
 
-/**
- * The balances of a task's accounts.
- *
- * <p>Owner: the task.
- */
+/** The balances of a task's accounts. Confined to the task's thread. */
 final class Balances {
     private final KeyValueStore<Integer, Long> store;
 
@@ -15,13 +11,13 @@ final class Balances {
         this.store = context.getStateStore(LedgerProgram.BALANCES);
     }
 
-    /** Returns an account's balance in cents, 0 if nothing was booked on it yet. */
+    /** Returns an account's balance in cents; 0 for an unknown account. */
     long of(int account) {
         Long balance = store.get(account);
         return balance == null ? 0 : balance;
     }
 
-    /** Adds to an account's balance; a negative amount takes from it. */
+    /** Adds an amount, which may be negative, to an account's balance. */
     void add(int account, long cents) {
         store.put(account, Math.addExact(of(account), cents));
     }

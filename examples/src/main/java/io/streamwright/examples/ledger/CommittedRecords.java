@@ -7,18 +7,18 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** What stands on the topics of a ledger that is at rest, and is committed. */
+/** Reads the committed records of a stopped ledger. */
 @FunctionalInterface
 public interface CommittedRecords {
 
     /**
-     * Reads a topic from its beginning to its end.
+     * Reads a topic from beginning to end.
      *
-     * @param reading told the key and the value of each record, in the order of its partition
+     * @param reading receives each key and value, in offset order within a partition
      */
     void read(String topic, BiConsumer<byte[], byte[]> reading) throws IOException, InterruptedException;
 
-    /** Returns what this library reads of a log. */
+    /** Returns an implementation based on {@link TopicReader}. */
     static CommittedRecords on(LogClient log) {
         return (topic, reading) -> {
             try (TopicReader<byte[], byte[]> reader =

@@ -1,10 +1,10 @@
 package io.streamwright.examples.ledger;
 
 /**
- * What an audit says about one thing. Immutable.
+ * The result of one audit check.
  *
- * @param holds whether it is as it must be
- * @param what the thing, and the numbers
+ * @param holds whether the check passed
+ * @param what a description of the check with the observed numbers
  */
 public record Finding(boolean holds, String what) {
 

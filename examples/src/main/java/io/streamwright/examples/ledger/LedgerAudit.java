@@ -12,11 +12,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.LongDeserializer;
 
-/**
- * Checks a ledger that is at rest by its committed records alone, and computes anew what they must add up to.
- *
- * <p>Owner: the thread that made it.
- */
+/** Audits a stopped ledger by recomputing its results from the committed records. Not thread-safe. */
 final class LedgerAudit {
     private final long written;
     private final int accounts;
@@ -38,13 +34,7 @@ final class LedgerAudit {
         this.computed = new long[accounts + 1];
     }
 
-    /**
-     * Audits a ledger.
-     *
-     * @param log where it is
-     * @param records what is committed there
-     * @return one finding for each thing checked; one that does not hold if there is no ledger
-     */
+    /** Returns one finding per check, or a single failed finding if no payment was ever written. */
     static List<Finding> of(LogClient log, CommittedRecords records) throws IOException, InterruptedException {
         Optional<LedgerPosition> position = PaymentWriter.positionOn(log);
         if (position.isEmpty()) {
@@ -78,7 +68,7 @@ final class LedgerAudit {
         requested.add(payment);
     }
 
-    /** A payment stands on the topic of accepted ones: books it anew, as often as it stands there. */
+    /** Applies an accepted payment to the expected balances, even if it is a duplicate. */
     void accepted(Payment payment) {
         accepted.add(payment);
         if (payment.payer() <= accounts && payment.payee() <= accounts) {
@@ -95,7 +85,7 @@ final class LedgerAudit {
         credited.add(payment);
     }
 
-    /** The store says so of an account; the last word holds. */
+    /** Records a balance from the changelog; the latest value wins. */
     void balance(int account, long cents) {
         stored.put(account, cents);
     }

@@ -19,31 +19,25 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Books random payments, and audits itself. Immutable. */
+/** Processes random payments and audits the results. */
 public final class LedgerJob implements Job {
-    /** How many payments are to be written in all. */
     public static final Option PAYMENTS = Option.value("--payments", "N", "payments in all (default: 100000)");
 
-    /** How many accounts there are. */
     public static final Option ACCOUNTS = Option.value("--accounts", "N", "accounts (default: 1000)");
 
-    /** Which payments. */
     public static final Option SEED = Option.value("--seed", "S", "chooses the payments (default: 1)");
 
-    /** How fast payments are written. */
     public static final Option RATE =
             Option.value("--rate", "N", "payments written in a second (default: as many as possible)");
 
-    /** Whether somebody else writes. */
     public static final Option JOIN = Option.flag(
             "--join", "write nothing: share the work of a ledger that runs on the same brokers, until Ctrl-C");
 
-    /** What an audit reads. */
     public static final List<String> AUDITED_TOPICS = Stream.concat(
                     LedgerProgram.TOPICS.stream(), Stream.of(LedgerProgram.BALANCES_CHANGELOG))
             .toList();
 
-    /** What a ledger says last that was asked to end, and did. */
+    /** The last line printed after a clean shutdown on a stop signal. */
     public static final String STOPPED = "stopped; run it again and it goes on where it was";
 
     private static final long DEFAULT_PAYMENTS = 100_000;
@@ -133,7 +127,7 @@ public final class LedgerJob implements Job {
         }
     }
 
-    /** Books what somebody else has written, until it is to stop. */
+    /** Processes payments produced by another instance until the stop signal fires. */
     private static void share(LogClient log, DataDirectory data, long workers, Progress progress, StopSignal stop)
             throws InterruptedException {
         if (!log.topics().names().containsAll(LedgerProgram.TOPICS)) {
@@ -152,7 +146,7 @@ public final class LedgerJob implements Job {
                 LedgerProgram.topology(), data.settings(LedgerProgram.APPLICATION_ID, workers), progress);
     }
 
-    /** Has all payments written and booked, unless it is to stop before. */
+    /** Produces all payments and waits until they are processed or the stop signal fires. */
     private static AppProgress book(
             PaymentWriter writer, long total, DataDirectory data, long workers, Progress progress, StopSignal stop)
             throws InterruptedException {
@@ -180,12 +174,7 @@ public final class LedgerJob implements Job {
         return String.format(Locale.ROOT, "%s, %,d payments", what, written);
     }
 
-    /**
-     * Prints the findings of an audit and returns whether all hold.
-     *
-     * @param log where the ledger is, at rest
-     * @param records what is committed there
-     */
+    /** Audits a stopped ledger, prints the findings and returns whether all checks passed. */
     public static boolean audit(LogClient log, CommittedRecords records, Console console)
             throws IOException, InterruptedException {
         List<Finding> findings = LedgerAudit.of(log, records);

@@ -4,10 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which payments were written, kept on the log with them. Immutable.
+ * The payment writer's position, committed together with the payments.
  *
- * @param payments where they come from
- * @param written how many of them, from number 0 on
+ * @param written the number of payments written, which is also the next payment id
  */
 record LedgerPosition(Payments payments, long written) {
     private static final Pattern TEXT = Pattern.compile("seed=(-?[0-9]+) accounts=([0-9]+) written=([0-9]+)");

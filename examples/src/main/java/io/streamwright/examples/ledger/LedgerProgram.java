@@ -8,26 +8,26 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
 import org.apache.kafka.common.serialization.Serdes;
 
 /**
- * Books payments in two steps, as payer and payee may live in different partitions.
+ * The ledger topology. A payment takes two steps, since payer and payee may be in different partitions.
  *
- * <p>Payments are keyed by payer. The payer's task decides, debits the payer and passes the credit on, keyed by payee, all in
- * one transaction: either the payment is accepted, the payer is debited and the credit is on its way, or nothing of it happened.
- * The payee's task takes the credit from the topic exactly once. Between the two the money is on that topic.
+ * <p>The payer's task accepts the payment, debits the payer and emits a credit keyed by payee, all in one transaction.
+ * The payee's task then applies the credit exactly once. Between the two steps, the money is in transit on the credits
+ * topic.
  */
 final class LedgerProgram {
     static final String APPLICATION_ID = "ledger";
-    /** What is asked for, keyed by payer. */
+    /** Payment requests, keyed by payer. */
     static final String PAYMENTS = "payments";
-    /** What was booked, keyed by payer. */
+    /** Accepted payments, keyed by payer. */
     static final String ACCEPTED = "accepted";
-    /** What would have overdrawn the payer, keyed by payer. */
+    /** Payments rejected for insufficient funds, keyed by payer. */
     static final String REJECTED = "rejected";
-    /** What payees get, keyed by payee. */
+    /** Accepted payments, keyed by payee. */
     static final String CREDITS = "credits";
 
     static final List<String> TOPICS = List.of(PAYMENTS, ACCEPTED, REJECTED, CREDITS);
 
-    /** By account, its balance in cents; the account is in the partition that its number has as a key. */
+    /** The store of balances in cents, keyed and partitioned by account number. */
     static final String BALANCES = "balances";
 
     static final String BALANCES_CHANGELOG = APPLICATION_ID + "-" + BALANCES + "-changelog";

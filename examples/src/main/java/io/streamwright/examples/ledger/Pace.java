@@ -2,13 +2,8 @@ package io.streamwright.examples.ledger;
 
 import java.util.concurrent.TimeUnit;
 
-/**
- * Holds a writer back, so that it writes so many a second and no more.
- *
- * <p>Owner: the thread that writes.
- */
+/** Limits a writer to a number of records per second. Confined to the writing thread. */
 final class Pace {
-    /** As fast as it goes. */
     static final long UNLIMITED = 0;
 
     private static final long NANOS_OF_SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -21,7 +16,7 @@ final class Pace {
         this.perSecond = perSecond;
     }
 
-    /** Waits until so many more may have been written. */
+    /** Counts written records, and sleeps as long as needed to stay within the rate. */
     void wrote(long count) throws InterruptedException {
         written += count;
         if (perSecond != UNLIMITED) {

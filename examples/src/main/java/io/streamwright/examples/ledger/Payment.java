@@ -1,15 +1,8 @@
 package io.streamwright.examples.ledger;
 
-/**
- * An order to move money. Immutable.
- *
- * @param id its number, counted from 0
- * @param payer the account that is debited
- * @param payee the account that is credited
- * @param cents how much, positive
- */
+/** A request to transfer a positive amount from payer to payee. Ids are sequential, starting at 0. */
 record Payment(long id, int payer, int payee, long cents) {
-    /** How many bytes it has on a topic. */
+    /** The serialized size. */
     static final int BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
 
     Payment {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Deserializer;
 
-/** Reads what {@link PaymentSerializer} wrote. Thread-safe: holds nothing. */
+/** Deserializes the format of {@link PaymentSerializer}. */
 final class PaymentDeserializer implements Deserializer<Payment> {
 
     @Override

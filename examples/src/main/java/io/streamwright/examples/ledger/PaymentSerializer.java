@@ -3,7 +3,7 @@ package io.streamwright.examples.ledger;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.serialization.Serializer;
 
-/** Writes payments: their four numbers in their order. Thread-safe: holds nothing. */
+/** Serializes a payment's four fields in declaration order. */
 final class PaymentSerializer implements Serializer<Payment> {
 
     @Override

@@ -13,10 +13,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 
 /**
- * Writes payments to their topic, each once: the position is committed with them, so that a writer which was killed is continued
- * by the next one.
+ * Produces each payment exactly once. The position is committed with the payments, so a new writer can resume after a
+ * crash.
  *
- * <p>Owner: the thread that runs the job.
+ * <p>Confined to the job's thread.
  */
 final class PaymentWriter implements AutoCloseable {
     private static final String WRITER_ID = "ledger-payments";
@@ -35,10 +35,10 @@ final class PaymentWriter implements AutoCloseable {
     }
 
     /**
-     * Opens a writer that goes on where the last one was.
+     * Opens a writer at the last committed position.
      *
-     * @param perSecond how many payments a second to write, or {@link Pace#UNLIMITED}
-     * @throws UsageException if other payments were written before
+     * @param perSecond payments per second, or {@link Pace#UNLIMITED}
+     * @throws UsageException if earlier payments used a different seed or number of accounts
      */
     static PaymentWriter open(LogClient log, Payments payments, long perSecond) {
         TopicWriter<Integer, Payment> writer = TopicWriter.open(
@@ -60,7 +60,7 @@ final class PaymentWriter implements AutoCloseable {
         written = position.written();
     }
 
-    /** Returns where the last writer on a log was; empty if there was none. */
+    /** Returns the last committed position, if any. */
     static Optional<LedgerPosition> positionOn(LogClient log) {
         TopicPartition partition = new TopicPartition(LedgerProgram.PAYMENTS, 0);
         return log.topics().committedOffsets(WRITER_ID, Set.of(partition)).entrySet().stream()
@@ -81,9 +81,9 @@ final class PaymentWriter implements AutoCloseable {
     }
 
     /**
-     * Writes payments until so many are written in all.
+     * Writes payments until {@link #written()} reaches {@code total}.
      *
-     * @param goesOn told how many are written, after each commit; returns whether to write more
+     * @param goesOn called after each commit with the number written so far; returns whether to continue
      */
     void writeUpTo(long total, LongPredicate goesOn) throws InterruptedException {
         Pace pace = new Pace(perSecond);

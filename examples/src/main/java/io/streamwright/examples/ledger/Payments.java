@@ -3,23 +3,22 @@ package io.streamwright.examples.ledger;
 import java.util.SplittableRandom;
 
 /**
- * The payments that a seed stands for, each computed from its number alone: whoever goes on with them and whoever checks them
- * gets the same ones. Immutable.
+ * A deterministic sequence of payments. Each is computed from the seed and its id, so a restarted writer and the audit
+ * can reproduce it.
  *
- * <p>The first ones open the accounts: the issuer, account 0, pays every other account its opening balance, and so goes as far
- * below zero as the others are above.
+ * <p>The first payments transfer an opening balance to each account from the issuer, account 0. All balances therefore
+ * sum to zero.
  *
- * @param seed chooses the payments
- * @param accounts how many accounts there are beside the issuer, numbered from 1
+ * @param accounts the number of accounts other than the issuer, numbered from 1
  */
 record Payments(long seed, int accounts) {
-    /** Issues all money, and alone may be overdrawn. */
+    /** The account that issues all money, and the only one that may be overdrawn. */
     static final int ISSUER = 0;
 
     static final int MIN_ACCOUNTS = 2;
 
     private static final long OPENING_CENTS = 100_000;
-    /** So much that some accounts run dry and payments are rejected. */
+    /** Large enough that some accounts run out of money and payments are rejected. */
     private static final long MAX_CENTS = 15_000;
 
     private static final long SEED_SPREAD = 0xD1342543DE82EF95L;
@@ -30,12 +29,11 @@ record Payments(long seed, int accounts) {
         }
     }
 
-    /** Returns how many payments open accounts: the numbers of the others start there. */
+    /** Returns the number of opening payments, which is also the id of the first random payment. */
     int openings() {
         return accounts;
     }
 
-    /** Returns a payment by its number. */
     Payment payment(long id) {
         if (id < accounts) {
             return new Payment(id, ISSUER, (int) id + 1, OPENING_CENTS);

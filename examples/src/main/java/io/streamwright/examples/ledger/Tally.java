@@ -2,11 +2,7 @@ package io.streamwright.examples.ledger;
 
 import java.util.BitSet;
 
-/**
- * Which payments stand on a topic, and what stands there that should not.
- *
- * <p>Owner: the audit.
- */
+/** Tracks the payments found on a topic, including duplicate and unexpected ones. Not thread-safe. */
 final class Tally {
     private final Payments payments;
     private final long written;
@@ -14,18 +10,13 @@ final class Tally {
     private long repeated;
     private long foreign;
 
-    /**
-     * Makes the tally of an empty topic.
-     *
-     * @param payments those that were to be written
-     * @param written how many of them were
-     */
+    /** Creates an empty tally in which the first {@code written} payments of the sequence are valid. */
     Tally(Payments payments, long written) {
         this.payments = payments;
         this.written = written;
     }
 
-    /** Counts a payment; returns whether it is one of those written, and stands there for the first time. */
+    /** Counts a payment; returns false if it is a duplicate or unexpected. */
     boolean add(Payment payment) {
         if (payment.id() >= written || !payments.payment(payment.id()).equals(payment)) {
             foreign++;
@@ -48,12 +39,12 @@ final class Tally {
         return seen.cardinality();
     }
 
-    /** Returns whether each payment stood there once at most, and none that was never written. */
+    /** Returns whether there were no duplicate or unexpected payments. */
     boolean isClean() {
         return repeated == 0 && foreign == 0;
     }
 
-    /** Returns what is wrong with the topic, for a message; empty if nothing is. */
+    /** Returns a message suffix that counts duplicate and unexpected payments; empty if there are none. */
     String flaws() {
         return (repeated == 0 ? "" : ", " + repeated + " repeated")
                 + (foreign == 0 ? "" : ", " + foreign + " never written");

@@ -1,6 +1,6 @@
 /**
- * Payments between accounts, booked exactly once: the program, what feeds it and what audits it afterwards. The main thread
- * writes payments while the application's workers book them.
+ * Exactly-once payments between accounts: the topology, a payment generator and an audit. The main thread produces
+ * payments while the application's workers process them.
  */
 @NullMarked
 package io.streamwright.examples.ledger;

@@ -13,18 +13,13 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/**
- * Reckons the results without streams, from all earthquakes at once: what the application must come to.
- *
- * <p>Owner: who checks.
- */
+/** Computes the expected results directly from the complete input. Not thread-safe. */
 final class PlainQuakes {
     private static final long DAY_MS = QuakesProgram.DAY.toMillis();
 
-    /** By partition, the quakes in the order in which they became known. */
+    /** The quakes of each partition, in offset order. */
     private final Map<Integer, List<Quake>> known = new LinkedHashMap<>();
 
-    /** Adds a quake that became known. */
     void add(int partition, Quake quake) {
         known.computeIfAbsent(partition, key -> new ArrayList<>()).add(quake);
     }
@@ -41,19 +36,17 @@ final class PlainQuakes {
         return quakes;
     }
 
-    /** Returns how many quakes there are. */
     int count() {
         return known.values().stream().mapToInt(List::size).sum();
     }
 
-    /** Returns how many quakes there are, by start of the day. */
+    /** Returns the number of quakes per day, keyed by the day's start time. */
     SortedMap<Long, Long> countOfDays() {
         SortedMap<Long, Long> days = new TreeMap<>();
         known.values().forEach(quakes -> quakes.forEach(quake -> days.merge(startOfDay(quake), 1L, Long::sum)));
         return days;
     }
 
-    /** Returns the results. */
     QuakeResults results() {
         SortedMap<Span, Quake> strongest = new TreeMap<>();
         SortedMap<Span, Swarm> swarms = new TreeMap<>();
@@ -94,7 +87,7 @@ final class PlainQuakes {
         return swarms;
     }
 
-    /** Counts as the quakes become known: a day is over when a quake is known that happened long enough after it. */
+    /** Counts quakes per closed daily window, dropping those that arrive after the grace period. */
     private static SortedMap<Span, Long> finalCounts(List<Quake> quakes) {
         SortedMap<Span, Long> counts = new TreeMap<>();
         long streamTime = Long.MIN_VALUE;

@@ -5,15 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An earthquake, as a line of the file says. Immutable.
+ * An earthquake parsed from a CSV line.
  *
- * @param timeMs when it was, in milliseconds since the epoch
- * @param id given by the network that reported it
- * @param region where it was, in words
- * @param magnitude how strong it was
- * @param latitude where it was, in degrees
- * @param depthKm how deep it was
- * @param line the line
+ * @param timeMs the event time in epoch milliseconds
+ * @param id the id assigned by the reporting network
+ * @param latitude the latitude in degrees
  */
 public record Quake(
         long timeMs, String id, String region, double magnitude, double latitude, double depthKm, String line) {
@@ -35,7 +31,7 @@ public record Quake(
     private static final double MAX_LATITUDE = 90;
     private static final double MAX_DEPTH_KM = 1000;
 
-    /** The strongest comes first; any two differ, so that the order in which quakes come does not matter. */
+    /** Strongest first. Ties are broken so that results do not depend on arrival order. */
     private static final Comparator<Quake> BY_STRENGTH = Comparator.comparingDouble(Quake::magnitude)
             .reversed()
             .thenComparingLong(Quake::timeMs)
@@ -66,7 +62,7 @@ public record Quake(
                 line));
     }
 
-    /** Returns whether a line names the columns. */
+    /** Returns whether a line is the CSV header. */
     public static boolean isHeading(String line) {
         return line.startsWith(HEADING);
     }
@@ -89,9 +85,9 @@ public record Quake(
     }
 
     /**
-     * Returns this quake, if it can have happened.
+     * Validates and returns this quake.
      *
-     * @throws IllegalArgumentException if it cannot; the message says why
+     * @throws IllegalArgumentException if its magnitude, latitude or depth is out of range
      */
     public Quake checked() {
         check(Math.abs(magnitude) <= MAX_MAGNITUDE, "magnitude " + magnitude);
@@ -100,7 +96,7 @@ public record Quake(
         return this;
     }
 
-    /** Returns the stronger of two; of equally strong ones the earlier, and of these the one with the smaller id. */
+    /** Returns the stronger quake. Ties go to the earlier one, then to the smaller id. */
     Quake stronger(Quake other) {
         return BY_STRENGTH.compare(this, other) <= 0 ? this : other;
     }

@@ -6,7 +6,7 @@ import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a line of the file; the heading is no quake, and so null. Thread-safe: holds nothing. */
+/** Parses a CSV line into a quake, or returns null for the header line. */
 public final class QuakeDeserializer implements Deserializer<Quake> {
 
     @Override

@@ -12,16 +12,16 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
 /**
- * What is known of the earthquakes. Immutable.
+ * The results of the quakes example.
  *
- * @param strongest by region and day
- * @param swarms by region and time
- * @param finalCounts by region and day, of the days that are over
+ * @param strongest the strongest quake per region and day
+ * @param swarms the swarm per region and session
+ * @param finalCounts the number of quakes per region and day, for closed windows only
  */
 record QuakeResults(
         SortedMap<Span, Quake> strongest, SortedMap<Span, Swarm> swarms, SortedMap<Span, Long> finalCounts) {
 
-    /** Reads what the application has committed. */
+    /** Reads the application's committed output. */
     static QuakeResults read(LogClient log) {
         return new QuakeResults(
                 last(log, QuakesProgram.STRONGEST, QuakesProgram.REGION_AND_DAY, new QuakeSerde()),
@@ -29,7 +29,7 @@ record QuakeResults(
                 only(log, QuakesProgram.FINAL_COUNTS));
     }
 
-    /** Returns the last value of each key; a key whose last value is null is gone. */
+    /** Returns the latest value of each key, applying tombstones. */
     private static <V> SortedMap<Span, V> last(
             LogClient log, String topic, Serde<Windowed<String>> keys, Serde<V> values) {
         SortedMap<Span, V> last = new TreeMap<>();
@@ -46,7 +46,7 @@ record QuakeResults(
         return last;
     }
 
-    /** Returns the values of keys that may each be there once. */
+    /** Returns the value of each key, and fails if a key occurs twice. */
     private static SortedMap<Span, Long> only(LogClient log, String topic) {
         SortedMap<Span, Long> counts = new TreeMap<>();
         try (TopicReader<Windowed<String>, Long> reader = TopicReader.open(
@@ -64,7 +64,7 @@ record QuakeResults(
         return counts;
     }
 
-    /** Returns how many quakes were counted finally, by start of the day. */
+    /** Returns the final counts summed over all regions, keyed by the day's start time. */
     SortedMap<Long, Long> finalCountOfDays() {
         SortedMap<Long, Long> days = new TreeMap<>();
         for (Map.Entry<Span, Long> count : finalCounts.entrySet()) {
@@ -73,12 +73,7 @@ record QuakeResults(
         return days;
     }
 
-    /**
-     * A region and a time. Immutable.
-     *
-     * @param startMs of the day, or of the first quake
-     * @param endMs of the day, which is not in it, or of the last quake
-     */
+    /** A region and a window. The end is exclusive for a daily window and inclusive for a session. */
     record Span(String region, long startMs, long endMs) implements Comparable<Span> {
         private static final Comparator<Span> ORDER = Comparator.comparingLong(Span::startMs)
                 .thenComparing(Span::region)

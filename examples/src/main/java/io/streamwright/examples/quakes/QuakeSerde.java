@@ -6,7 +6,7 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
 
-/** Keeps an earthquake as the line it was read from. Thread-safe: holds nothing. */
+/** Serializes an earthquake as its CSV line. */
 final class QuakeSerde implements Serde<Quake> {
 
     @Override

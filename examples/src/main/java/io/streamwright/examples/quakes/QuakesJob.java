@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** Shows windows, sessions and final results over a week of earthquakes. Immutable. */
+/** Demonstrates time windows, sessions and final results on a week of earthquakes. */
 public final class QuakesJob implements Job {
     static final Option INPUT =
             Option.value("--input", "FILE", "file of earthquakes (default: examples/data/quakes-of-a-week.csv)");

@@ -21,24 +21,24 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
-/** From earthquakes, by region, to what happened on each day. */
+/** The topology that aggregates each region's earthquakes by day and by session. */
 final class QuakesProgram {
     static final String APPLICATION_ID = "quakes";
-    /** By region, the line of each quake, in the order in which they became known. */
+    /** CSV lines in the order in which the quakes were reported, keyed by region. */
     static final String LINES = "quakes-by-region";
-    /** By region and day, the strongest quake: the last record of a region and day holds. */
+    /** Updates of the strongest quake, keyed by region and day. */
     static final String STRONGEST = "strongest-of-days";
-    /** By region and time from the first to the last, quakes that follow each other within {@link #GAP}. */
+    /** Sessions of quakes at most {@link #GAP} apart, keyed by region and session window. */
     static final String SWARMS = "swarms";
-    /** By region and day, how many quakes there were: one record each, when the day is over. */
+    /** The number of quakes per region and day, emitted once when the window closes. */
     static final String FINAL_COUNTS = "final-counts";
 
     static final List<String> TOPICS = List.of(LINES, STRONGEST, SWARMS, FINAL_COUNTS);
 
     static final Duration DAY = Duration.ofDays(1);
-    /** Quakes become known up to a week late. */
+    /** The grace period: quakes are reported up to a week late. */
     static final Duration LATEST = Duration.ofDays(7);
-    /** Who wants a final count cannot wait that long. */
+    /** A shorter grace period, so that final counts are not delayed by a week. */
     static final Duration GRACE_OF_FINAL_COUNTS = Duration.ofDays(1);
 
     static final Duration GAP = Duration.ofHours(1);

@@ -7,10 +7,9 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Earthquakes of one region that follow each other closely. Immutable.
+ * A series of earthquakes in one region in quick succession.
  *
- * @param quakes how many
- * @param strongest the strongest of them; null if there are none yet
+ * @param strongest the strongest quake; null if the swarm is empty
  */
 record Swarm(long quakes, @Nullable Quake strongest) {
     static final Swarm NONE = new Swarm(0, null);
@@ -22,7 +21,7 @@ record Swarm(long quakes, @Nullable Quake strongest) {
         return plus(new Swarm(1, quake));
     }
 
-    /** Returns two swarms as one. */
+    /** Merges two swarms. */
     Swarm plus(Swarm other) {
         return new Swarm(quakes + other.quakes, stronger(strongest, other.strongest));
     }
@@ -34,7 +33,7 @@ record Swarm(long quakes, @Nullable Quake strongest) {
         return one.stronger(other);
     }
 
-    /** Returns how swarms are kept: their number and the line of the strongest. */
+    /** Returns a serde that writes the count, followed by the CSV line of the strongest quake. */
     static Serde<Swarm> serde() {
         return Serdes.serdeFrom(
                 (topic, swarm) -> (swarm.quakes + (swarm.strongest == null ? "" : SEPARATOR + swarm.strongest.line()))

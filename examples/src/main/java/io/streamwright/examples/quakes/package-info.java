@@ -1,6 +1,6 @@
 /**
- * Looks at a week of earthquakes by the time at which they happened: windows, sessions and final counts, over input that is days out of
- * order. The main thread copies lines from a file into a topic while the application's workers read them.
+ * Demonstrates event-time windows, sessions and final results on earthquake reports that are days out of order. The
+ * main thread copies a file to a topic while the application's workers process it.
  */
 @NullMarked
 package io.streamwright.examples.quakes;

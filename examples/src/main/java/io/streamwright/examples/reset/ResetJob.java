@@ -33,7 +33,7 @@ import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** The command line of {@link ApplicationReset}. Thread-safe: holds nothing. */
+/** The command-line interface to {@link ApplicationReset}. */
 public final class ResetJob implements Job {
     static final Option CONFIG =
             Option.value("--config-file", "FILE", "properties that the application runs with; options go before them");
@@ -186,7 +186,7 @@ public final class ResetJob implements Job {
         }
     }
 
-    /** Takes names one by one, and separated by commas as the tool of Kafka does. */
+    /** Accepts separate arguments as well as the comma-separated lists that Kafka's reset tool takes. */
     private static Set<String> topics(Arguments arguments, Option option) {
         return arguments.texts(option).stream()
                 .flatMap(names -> Stream.of(names.split(",")))

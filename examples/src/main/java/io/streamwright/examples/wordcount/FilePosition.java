@@ -4,10 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How much of a file was loaded. Immutable.
+ * The position up to which a file has been loaded.
  *
- * @param bytes how many from the start
- * @param crc32c checksum of these, by which a file that is another one now is found out
+ * @param crc32c the checksum of the first {@code bytes} bytes, used to detect a changed file
  */
 record FilePosition(long bytes, int crc32c) {
     static final FilePosition START = new FilePosition(0, 0);

@@ -10,10 +10,10 @@ import java.util.UUID;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Copies the lines of text files into a topic, each line once: what was loaded is committed together with the position in the
- * file, so that a loader which was killed is continued by the next one.
+ * Copies each line of a text file to a topic exactly once. The file position is committed with the lines, so a new
+ * loader can resume after a crash.
  *
- * <p>Owner: the thread that runs the job.
+ * <p>Confined to the job's thread.
  */
 final class LineLoader {
     private static final long COMMIT_BYTES = 2 << 20;
@@ -23,11 +23,6 @@ final class LineLoader {
     private final Runnable onCommit;
     private long lines;
 
-    /**
-     * Makes a loader.
-     *
-     * @param onCommit called now and then, for showing progress
-     */
     LineLoader(LogClient log, String topic, Runnable onCommit) {
         this.log = log;
         this.topic = topic;
@@ -40,9 +35,9 @@ final class LineLoader {
     }
 
     /**
-     * Loads what was not loaded yet.
+     * Loads a file from its last committed position.
      *
-     * @param file an absolute path, under which the position is kept
+     * @param file an absolute path, which identifies the stored position
      */
     void load(Path file) throws IOException {
         try (LineSource source = LineSource.open(file);
@@ -71,7 +66,10 @@ final class LineLoader {
         return position;
     }
 
-    /** Each file has a writer of its own, and so a position of its own. Paths may hold anything, names of writers may not. */
+    /**
+     * Returns a writer id per file, so that each has its own position. The path is hashed because it may contain
+     * characters that are illegal in an id.
+     */
     private static String writerId(Path file) {
         return "lines-" + UUID.nameUUIDFromBytes(file.toString().getBytes(UTF_8));
     }

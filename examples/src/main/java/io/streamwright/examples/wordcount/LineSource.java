@@ -10,12 +10,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the lines of a file as bytes, and knows how far it is. Lines longer than {@link #MAX_LINE_BYTES} are cut between words.
+ * Reads the lines of a file as bytes, tracking the position. Lines longer than {@link #MAX_LINE_BYTES} are split
+ * between words.
  *
- * <p>Owner: the thread that runs the job.
+ * <p>Confined to the job's thread.
  */
 final class LineSource implements AutoCloseable {
-    /** Well below what a topic takes as one record. */
+    /** Well below the maximum record size. */
     static final int MAX_LINE_BYTES = 256 << 10;
 
     private static final int BUFFER_BYTES = 4 * MAX_LINE_BYTES;
@@ -39,15 +40,15 @@ final class LineSource implements AutoCloseable {
         return new LineSource(file, Files.newInputStream(file));
     }
 
-    /** Returns the position behind the last line returned. */
+    /** Returns the position after the last line returned. */
     FilePosition position() {
         return new FilePosition(position, (int) checksum.getValue());
     }
 
     /**
-     * Goes to where an earlier reader of the file was.
+     * Skips to a previously saved position.
      *
-     * @throws UsageException if what lies before that is not what it was then
+     * @throws UsageException if the content before it has changed, or it now falls inside a word
      */
     void skipTo(FilePosition target) throws IOException {
         while (position < target.bytes() && fill()) {
@@ -61,7 +62,7 @@ final class LineSource implements AutoCloseable {
         }
     }
 
-    /** Returns the next line without its end, null behind the last one. */
+    /** Returns the next line without its newline, or null at the end of the file. */
     byte @Nullable [] next() throws IOException {
         if (!fill()) {
             return null;
@@ -92,7 +93,7 @@ final class LineSource implements AutoCloseable {
         return index;
     }
 
-    /** Has a whole line of any length in the buffer, or all that is left; returns whether anything is. */
+    /** Buffers at least a maximum-length line or the rest of the file; returns false if no bytes remain. */
     private boolean fill() throws IOException {
         if (end - start <= MAX_LINE_BYTES && !inputEnded) {
             System.arraycopy(buffer, start, buffer, 0, end - start);

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** Counts the words of text files. Immutable. */
+/** Counts the words of text files. */
 public final class WordCountJob implements Job {
     private static final int TOP = 20;
 
@@ -80,8 +80,7 @@ public final class WordCountJob implements Job {
 
     private static Properties settings(DataDirectory data, long workers) {
         Properties settings = data.settings(WordCountProgram.APPLICATION_ID, workers);
-        // A longer transaction holds more words that occur again: fewer records to the changelog and to the topic of
-        // counts.
+        // Longer transactions combine more updates per word, which reduces changelog and output records.
         settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 500);
         return settings;
     }
@@ -118,6 +117,5 @@ public final class WordCountJob implements Job {
                 counts.total(), counts.byWord().size());
     }
 
-    /** What one run did. */
     private record Run(long lines, double seconds, AppProgress progress) {}
 }

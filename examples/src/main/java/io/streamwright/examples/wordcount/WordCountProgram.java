@@ -14,12 +14,12 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
-/** From lines of text to a table of how often each word occurs. */
+/** The word count topology. */
 final class WordCountProgram {
     static final String APPLICATION_ID = "word-count";
     /** Lines of text in UTF-8, without a key. */
     static final String LINES = "lines";
-    /** By word, how often it occurs: the last record of a word holds. */
+    /** Count updates, keyed by word. */
     static final String COUNTS = "counts";
 
     static final List<String> TOPICS = List.of(LINES, COUNTS);

@@ -12,11 +12,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/**
- * How often each word was counted, as the committed records of a topic say. Immutable.
- *
- * @param byWord the last count of each word
- */
+/** The latest committed count of each word. */
 record WordCounts(Map<String, Long> byWord) {
     WordCounts {
         byWord = Collections.unmodifiableMap(byWord); // only read() creates one
@@ -39,7 +35,7 @@ record WordCounts(Map<String, Long> byWord) {
         return byWord.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Returns the most frequent words, in the order of {@code sort -rn}: of equally frequent ones the last first. */
+    /** Returns the most frequent words. Ties are in reverse alphabetical order, as with {@code sort -rn}. */
     List<Map.Entry<String, Long>> top(int limit) {
         Comparator<Map.Entry<String, Long>> order =
                 Map.Entry.<String, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey());

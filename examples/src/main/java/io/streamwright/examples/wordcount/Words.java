@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts text into words: the longest runs of the letters A to Z and a to z, in lower case. Everything else parts words, letters
- * of other alphabets too; so the words are those of {@code tr -cs A-Za-z '\n' | tr A-Z a-z}.
+ * Splits text into lower-case words of ASCII letters. Every other character is a separator, as in {@code tr -cs A-Za-z
+ * '\n' | tr A-Z a-z}.
  */
 final class Words {
     private static final int CASE_BIT = 0x20;

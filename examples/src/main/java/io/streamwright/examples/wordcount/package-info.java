@@ -1,6 +1,6 @@
 /**
- * Counts words of text files, each line exactly once whatever happens in between. The main thread copies lines from the files
- * into a topic while the application's workers count.
+ * Counts the words of text files, processing each line exactly once even across crashes. The main thread copies the
+ * files to a topic while the application's workers count.
  */
 @NullMarked
 package io.streamwright.examples.wordcount;
