@@ -17,18 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Settings of brokers and topics, as far as they may be read: nothing depends on that, but some failures are then noticed later or
- * explained less well.
+ * Reads broker and topic settings where ACLs allow it. They are optional: without them, some failures are detected
+ * later or reported less clearly.
  *
- * <p>Thread-safe: the admin client is, and whether the log was told of a missing right is one atomic flag.
+ * <p>Thread-safe.
  */
 final class BrokerSettings {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSettings.class);
 
-    /** How long a transaction may be, in milliseconds. */
     static final String MAX_TRANSACTION_TIMEOUT = "transaction.max.timeout.ms";
 
-    /** How long the metadata of a committed offset may be, in characters. */
+    /** Counted in characters, despite its name. */
     static final String MAX_OFFSET_METADATA = "offset.metadata.max.bytes";
 
     private static final long DEFAULT_DELETE_RETENTION_MS = 86_400_000;
@@ -36,16 +35,11 @@ final class BrokerSettings {
     private final Admin admin;
     private final AtomicBoolean refusalTold = new AtomicBoolean();
 
-    /**
-     * Reads nothing yet.
-     *
-     * @param admin asks the brokers
-     */
     BrokerSettings(Admin admin) {
         this.admin = admin;
     }
 
-    /** Returns a setting of one of the brokers, which should all have the same; empty if it cannot be read. */
+    /** Returns a setting of an arbitrary broker, assuming that all agree; empty if it cannot be read. */
     OptionalLong read(String setting) {
         try {
             String broker = KafkaFailures.await(admin.describeCluster().nodes())
@@ -73,7 +67,7 @@ final class BrokerSettings {
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
-    /** Returns the settings that a topic was given; none if they may not be read. */
+    /** Returns a topic's overrides of broker settings; none if ACLs deny access. */
     Map<String, String> ownOfTopic(String topic) {
         return ofTopic(topic).stream()
                 .flatMap(settings -> settings.entries().stream())

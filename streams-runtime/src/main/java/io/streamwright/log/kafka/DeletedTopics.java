@@ -43,7 +43,7 @@ final class DeletedTopics {
     private Map<String, KafkaFuture<TopicDescription>> pending = Map.of();
 
     /**
-     * Sends no request yet.
+     * Creates a detector.
      *
      * @param rejectsRecreated false if the reader's user compares topic ids itself
      */

@@ -13,10 +13,10 @@ import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 
 /**
- * Carries what the participants of a group tell each other in the user data of subscriptions and assignments. No member is given
- * partitions: readers are told what to read by their tasks.
+ * Carries member metadata and assignments in the user data of the consumer protocol. It assigns no partitions, because
+ * readers are assigned those of their tasks manually.
  *
- * <p>Made by the consumer of a {@link KafkaMembership}. Owner: the thread of that membership.
+ * <p>Instantiated by the consumer of a {@link KafkaMembership}, and confined to that membership's thread.
  */
 public final class GroupAssignor implements ConsumerPartitionAssignor, Configurable {
     /** The setting that holds the {@link Rounds} of the consumer's member. */
@@ -70,10 +70,10 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
         rounds.assigned(metadata, bytes(assignment.userData()));
     }
 
-    /** The rounds of one member, as {@link GroupParticipant} has them. Called on the member's thread. */
+    /** A member's rebalance callbacks, mirroring {@link GroupParticipant}. Called on the membership thread. */
     interface Rounds {
 
-        /** Returns the name of what is spoken: members of one group must speak the same. */
+        /** Returns the assignment protocol name, which all members of a group must share. */
         String protocol();
 
         /** As {@link GroupParticipant#introduce}. */
@@ -82,11 +82,11 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
         /** As {@link GroupParticipant#lead}. */
         Map<String, byte[]> lead(Map<String, byte[]> members);
 
-        /** The round has ended. */
+        /** Called when the rebalance has completed. */
         void assigned(ConsumerGroupMetadata place, byte[] part);
     }
 
-    /** An assignor that somebody else has put into a consumer of their own. */
+    /** Rejects use of the assignor in a consumer that Streamwright did not create. */
     private static final class Unconfigured implements Rounds {
         @Override
         public String protocol() {

@@ -21,11 +21,12 @@ import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 
 /**
- * The one place that each group has for a member at work: refuses the second before it disturbs the first.
+ * Tracks this client's group memberships, at most one per group.
  *
- * <p>Two that ask at the same moment both pass here; the group's assignor then chooses one.
+ * <p>A second member of an exclusive group is rejected before it can trigger a rebalance. If two join at once, both
+ * pass this check and the assignor picks one.
  *
- * <p>Thread-safe: members of this client are kept in a concurrent map.
+ * <p>Thread-safe.
  */
 final class GroupSeats implements AutoCloseable {
     private final KafkaLogSettings settings;
@@ -40,9 +41,9 @@ final class GroupSeats implements AutoCloseable {
     }
 
     /**
-     * Joins a group.
+     * Joins a group exclusively.
      *
-     * @throws GroupMaxSizeReachedException if it has a member that is not this one's former self
+     * @throws GroupMaxSizeReachedException if it has a member other than this one's previous incarnation
      */
     GroupMembership take(MemberOptions options) {
         return take(options, new MemberRounds("streamwright-one", new OneAtWork(options.groupId())), true);
@@ -74,8 +75,8 @@ final class GroupSeats implements AutoCloseable {
                     KafkaMembership.join(settings, options, instanceId, rounds, others, () -> leave(groupId, seat));
             seat.membership = Optional.of(membership);
             if (!alone && instanceId.isPresent()) {
-                // The broker may have given it what was decided for its former self, which can have died in the middle
-                // of a hand-over.
+                // The broker may have returned the assignment of the previous incarnation, which may have crashed
+                // during a task migration.
                 membership.requestRound();
             }
             done = true;
@@ -87,7 +88,7 @@ final class GroupSeats implements AutoCloseable {
         }
     }
 
-    /** What the configuration says goes before what the member's directory does. */
+    /** A configured {@code group.instance.id} takes precedence over the stored one. */
     private Optional<String> instanceId(Seat seat) {
         Object configured = settings.member("", Optional.empty()).get(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG);
         return configured == null
@@ -137,16 +138,16 @@ final class GroupSeats implements AutoCloseable {
         }
     }
 
-    /** Lets all members of this client leave. */
+    /** Closes all memberships of this client. */
     @Override
     public void close() {
         taken.values().forEach(seat -> seat.membership.ifPresent(KafkaMembership::close));
     }
 
-    /** One member's place. Written by who takes it, before anybody else can see that it is a member. */
+    /** The resources of one membership, set by the joining thread. */
     private static final class Seat {
         private final AtomicBoolean left = new AtomicBoolean();
-        // Volatile: read by who closes the client.
+        // Volatile: read by the thread that closes the client.
         private volatile Optional<MemberIdentity> identity = Optional.empty();
         private volatile Optional<KafkaMembership> membership = Optional.empty();
     }

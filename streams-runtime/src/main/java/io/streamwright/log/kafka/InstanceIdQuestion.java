@@ -9,9 +9,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks clients for the ids under which brokers keep their metrics, all within one limit of time.
- *
- * <p>Owner: the thread that asks. Clients answer this on any thread.
+ * Fetches the client instance ids (KIP-714) of several clients within one shared timeout. Clients allow this call from
+ * any thread.
  */
 final class InstanceIdQuestion {
     private final Clock clock;
@@ -25,12 +24,12 @@ final class InstanceIdQuestion {
     }
 
     /**
-     * Asks one client.
+     * Fetches one client's id.
      *
-     * @param name the client's, for messages
-     * @param client its method that waits for the id
+     * @param name the client's name, for messages
+     * @param client its {@code clientInstanceId} method
      * @return empty if the client pushes no metrics
-     * @throws TimeoutException if no broker has given it an id in time
+     * @throws TimeoutException if no broker assigned an id in time
      */
     Optional<Uuid> ask(String name, Function<Duration, @Nullable Uuid> client) {
         Duration left = limit.minusNanos(clock.nanoTime() - startNanos);

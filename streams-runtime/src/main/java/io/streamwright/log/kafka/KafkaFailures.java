@@ -13,22 +13,20 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
 /**
- * Gives what Kafka's clients throw the form that this log's contract names: what they wrap is unwrapped, and what a producer has given
- * up is not called retriable.
- *
- * <p>Immutable: holds nothing.
+ * Translates Kafka client exceptions to those of the log's contract: unwraps them, and makes failures abortable once
+ * the producer has exhausted its retries.
  */
 final class KafkaFailures {
     private KafkaFailures() {}
 
-    /** Returns the exception itself behind what futures and producers put around it. */
+    /** Unwraps an exception from a future or a producer. */
     static RuntimeException of(Throwable thrown) {
         Throwable failure = thrown;
         while (isWrapper(failure) && failure.getCause() != null) {
             failure = failure.getCause();
         }
         if (failure instanceof InterruptedException interrupt) {
-            return new InterruptException(interrupt); // sets the thread's interrupt again
+            return new InterruptException(interrupt); // restores the interrupt status
         }
         if (failure instanceof java.util.concurrent.TimeoutException timeout) {
             return new TimeoutException(timeout.getMessage(), timeout);
@@ -57,8 +55,8 @@ final class KafkaFailures {
     }
 
     /**
-     * Returns why records are not in their transaction. The producer has made all the attempts there were: sent once more they would
-     * get new sequence numbers and might be written twice, so what is left is to abort, also where another try might succeed.
+     * Translates a send failure. A retriable error becomes abortable: the producer has exhausted its retries, and
+     * resending would assign new sequence numbers and could duplicate records.
      */
     static RuntimeException ofRecords(String what, Throwable thrown) {
         RuntimeException failure = of(thrown);
@@ -69,8 +67,8 @@ final class KafkaFailures {
     }
 
     /**
-     * Returns why an abort failed. If the answer to an abort is that the transaction should be aborted, the producer is at its end: it
-     * must be opened anew, which ends the transaction.
+     * Translates an abort failure. An abortable error here means that the producer is unusable: the transactional id
+     * must be reopened, which ends the transaction.
      */
     static RuntimeException ofAbort(String transactionalId, Throwable thrown) {
         RuntimeException failure = of(thrown);
@@ -83,7 +81,7 @@ final class KafkaFailures {
         return failure;
     }
 
-    /** Waits for the answer about one of the things that were asked for, and returns it, or throws why there is none. */
+    /** Waits for one entry of an admin result, unwrapping any failure. */
     static <K, T> T await(Map<K, KafkaFuture<T>> answers, K about) {
         KafkaFuture<T> answer = answers.get(about);
         if (answer == null) {
@@ -92,7 +90,7 @@ final class KafkaFailures {
         return await(answer);
     }
 
-    /** Waits for an answer and returns it, or throws why there is none. */
+    /** Waits for a result, unwrapping any failure. */
     static <T> T await(KafkaFuture<T> answer) {
         try {
             return answer.get();

@@ -41,7 +41,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 /**
  * A client of Apache Kafka: one admin client, and a consumer or producer for each reader, writer and member.
  *
- * <p>Thread-safe: what was opened is kept in concurrent sets, and whether this is closed is one atomic flag.
+ * <p>Thread-safe.
  */
 final class KafkaLogClient implements LogClient {
     private final KafkaLogSettings settings;
@@ -83,9 +83,9 @@ final class KafkaLogClient implements LogClient {
     }
 
     /**
-     * Opens a client; brokers are not asked anything yet.
+     * Opens a client without waiting for any broker.
      *
-     * @throws InvalidConfigurationException if a setting of the admin client cannot work
+     * @throws InvalidConfigurationException if an admin client setting is invalid
      */
     static KafkaLogClient open(KafkaLogSettings settings, Clock clock) {
         return new KafkaLogClient(settings, make("the admin client", () -> Admin.create(settings.admin())), clock);
@@ -161,7 +161,7 @@ final class KafkaLogClient implements LogClient {
                 blockingCalls,
                 ends,
                 clock);
-        writers.removeIf(KafkaWriter::isClosed); // each opening of a transactional id makes another one
+        writers.removeIf(KafkaWriter::isClosed); // every reopening of a transactional id adds a writer
         writers.add(writer);
         return writer;
     }

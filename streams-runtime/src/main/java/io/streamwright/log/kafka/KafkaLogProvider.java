@@ -6,11 +6,7 @@ import io.streamwright.loop.Clock;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/**
- * Opens Apache Kafka as the log: {@code host:port}, or several with commas between them.
- *
- * <p>Thread-safe: holds nothing.
- */
+/** Opens Apache Kafka as the log, given a comma-separated list of {@code host:port} addresses. */
 public final class KafkaLogProvider implements LogProvider {
     private static final Pattern SERVERS =
             Pattern.compile("\\s*[^\\s,]+:[0-9]{1,5}\\s*(?:,\\s*[^\\s,]+:[0-9]{1,5}\\s*)*");

@@ -18,12 +18,10 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an application's settings say to the clients of this log: {@link KafkaClientSettings}, with what each of them is for.
+ * Derives each Kafka client's configuration from {@link KafkaClientSettings} and the client's role.
  *
- * <p>Immutable.
- *
- * @param address the brokers
- * @param config all settings by name
+ * @param address the bootstrap servers
+ * @param config the application's settings
  */
 record KafkaLogSettings(String address, Map<String, ?> config) {
     private static final int DEFAULT_MAX_REQUEST_BYTES = 1024 * 1024;
@@ -55,7 +53,7 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         return new KafkaClientSettings(address, config);
     }
 
-    /** Returns the settings of a consumer that is told what to read: it has no group, commits nothing and resets no position. */
+    /** Returns the settings of a manually assigned consumer: no group, no commits and no offset reset. */
     Map<String, Object> reader(ReaderOptions options, int number) {
         String special = switch (options.purpose()) {
             case INPUT -> MAIN_CONSUMER_PREFIX;
@@ -82,7 +80,6 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         return settings;
     }
 
-    /** Returns after which time without a sign of life a group gives a member up. */
     Duration sessionTimeout() {
         return Duration.ofMillis(number(
                 member("", Optional.empty()), ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, DEFAULT_SESSION_TIMEOUT_MS));
@@ -143,7 +140,6 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         return (int) number(producer, ProducerConfig.MAX_REQUEST_SIZE_CONFIG, DEFAULT_MAX_REQUEST_BYTES);
     }
 
-    /** Returns whether a producer with these settings makes batches smaller than the records in them. */
     static boolean compresses(Map<String, Object> producer) {
         return !"none".equals(String.valueOf(producer.getOrDefault(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none")));
     }
@@ -157,7 +153,7 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         return Optional.of((short) number(config, StreamsConfig.REPLICATION_FACTOR_CONFIG, -1));
     }
 
-    /** Returns what begins the names of this application's clients and threads. */
+    /** Returns the prefix of this application's client ids and thread names. */
     String clientName() {
         for (String setting : new String[] {StreamsConfig.CLIENT_ID_CONFIG, StreamsConfig.APPLICATION_ID_CONFIG}) {
             Object value = config.get(setting);

@@ -31,13 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A membership of a consumer group, held by a consumer that reads nothing: a thread of its own polls it, whatever tasks are doing, and
- * calls the participant.
+ * A consumer group membership, held by a consumer that reads no records. A dedicated thread polls it and calls the
+ * participant, independently of task processing.
  *
- * <p>A member that was too slow for its session joins again by itself, as another member; transactions of its former self are refused.
- * What was taken over by somebody else meanwhile is fenced by its transactional id as well.
+ * <p>After a session timeout the member rejoins under a new member id, and commits under the old id are rejected. Tasks
+ * that were reassigned meanwhile are also fenced by their transactional ids.
  *
- * <p>Thread-safe: the consumer belongs to the thread, the others see what is volatile here.
+ * <p>Thread-safe: only the membership thread polls the consumer, and shared fields are volatile.
  */
 final class KafkaMembership implements GroupMembership {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaMembership.class);
@@ -45,9 +45,9 @@ final class KafkaMembership implements GroupMembership {
     private static final Duration JOIN_LIMIT = Duration.ofSeconds(30);
     private static final Duration LEAVE_LIMIT = Duration.ofSeconds(5);
     private static final long RETRY_MS = 500;
-    /** How long the leader of a round may need to decide. */
+    /** How long to wait for the group leader to compute the assignment. */
     private static final Duration ROUND_LIMIT = Duration.ofSeconds(5);
-    /** No topic has such a name: a member that names no topics is one all the same. */
+    /** Matches no topic, so that a member without topics can still subscribe and join. */
     private static final Pattern NO_TOPIC = Pattern.compile("(?!)");
 
     private final MemberOptions options;
@@ -57,9 +57,9 @@ final class KafkaMembership implements GroupMembership {
     private final Rights rights;
     private final Runnable onClose;
     private final LoopThread thread;
-    // Volatile: written by the thread.
+    // Volatile: written by the membership thread.
     private volatile boolean ended;
-    // Volatile: written by those who ask for something, read by the thread.
+    // Volatile: written by the closing thread, read by the membership thread.
     private volatile boolean closing;
     private volatile boolean keepsPlace;
 
@@ -82,13 +82,12 @@ final class KafkaMembership implements GroupMembership {
     }
 
     /**
-     * Joins a group and waits until its first round with this member has ended.
+     * Joins a group and waits for the first rebalance to complete.
      *
-     * @param instanceId identity that the broker knows again; empty for a member that is new
-     * @param rounds calls the participant
-     * @param others who may keep it out for a while
-     * @param onClose called once when it has left
-     * @throws TimeoutException if the group did not take it in time; it has given up
+     * @param instanceId the {@code group.instance.id}; empty for a dynamic member
+     * @param others tracks incompatible members, which may delay the join
+     * @param onClose called once when the membership is closed
+     * @throws TimeoutException if the join timed out; the membership is closed
      */
     static KafkaMembership join(
             KafkaLogSettings settings,
@@ -134,8 +133,7 @@ final class KafkaMembership implements GroupMembership {
         boolean leaves = true;
         try {
             if (!options.patterns().isEmpty()) {
-                // The consumer looks which topics match as often as metadata.max.age.ms says, and joins again if others
-                // do.
+                // The consumer matches topics every metadata.max.age.ms, and rejoins if the result changed.
                 consumer.subscribe(TopicPatterns.anyOf(options.topics(), options.patterns()));
             } else if (options.topics().isEmpty()) {
                 consumer.subscribe(NO_TOPIC);
@@ -159,7 +157,7 @@ final class KafkaMembership implements GroupMembership {
         leave(leaves);
     }
 
-    /** Returns whether it is to go on. */
+    /** Polls once and returns whether to continue. */
     private boolean step() {
         try {
             if (rounds.isRoundWanted()) {
@@ -171,7 +169,7 @@ final class KafkaMembership implements GroupMembership {
             }
             rounds.throwRefusal();
         } catch (WakeupException woken) {
-            return true; // what was asked for says what to do
+            return true; // the next iteration sees the close or rebalance request
         } catch (InconsistentGroupProtocolException refusal) {
             others.met(refusal);
             Pause.forMs(RETRY_MS);
@@ -207,8 +205,8 @@ final class KafkaMembership implements GroupMembership {
         }
     }
 
-    /** Returns a membership in the words of the clients. */
-    @SuppressWarnings("removal") // a membership that a test has wrapped has no other way to its three values
+    /** Returns the group metadata that a producer needs to commit offsets. */
+    @SuppressWarnings("removal") // only this constructor can convert a membership wrapped by a test
     static ConsumerGroupMetadata metadataOf(GroupMembership membership) {
         return membership instanceof KafkaMembership own
                 ? own.rounds.place()
@@ -217,10 +215,10 @@ final class KafkaMembership implements GroupMembership {
     }
 
     /**
-     * Returns why offsets were refused. Where the group has only gone on to another generation with this member in it, that is no loss of
-     * the membership: the transaction is to be done again, with the same producer.
+     * Translates a rejected offset commit. If the group merely rebalanced and kept this member, the transaction can be
+     * redone with the same producer.
      *
-     * @param sent the place that they were sent from
+     * @param sent the group metadata sent with the offsets
      */
     static RuntimeException refusal(
             GroupMembership membership, ConsumerGroupMetadata sent, CommitFailedException refused) {

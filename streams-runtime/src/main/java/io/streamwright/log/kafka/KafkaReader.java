@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads committed records with a consumer that has no group.
  *
- * <p>Positions are kept here: the consumer's own may be a moment behind a seek, and asking for it could wait for a broker.
+ * <p>Tracks positions itself, because the consumer's may lag behind a seek and querying them can block.
  *
- * <p>Owner: the thread that reads; {@link #wakeup} and {@link #closeFromOutside} may be called from any.
+ * <p>Confined to the reading thread, except for {@link #wakeup} and {@link #closeFromOutside}.
  */
 final class KafkaReader implements LogReader {
     private final Consumer<byte[], byte[]> consumer;
@@ -49,27 +49,26 @@ final class KafkaReader implements LogReader {
     private final boolean intercepted;
     private final DeletedTopics deletedTopics;
     private final Runnable onClose;
-    /** For when the consumer has no partitions: it then refuses to wait for anything. */
+    /** Used to wait while no partition is assigned, when the consumer cannot be polled. */
     private final Semaphore wakeups = new Semaphore(0);
 
     private final Owner owner = new Owner("reader of Kafka");
     private final Set<TopicPartition> assigned = new HashSet<>();
     private final Set<TopicPartition> paused = new HashSet<>();
-    /** Of what is assigned and was given a position: the consumer has these alone, as it would ask the others for a reset. */
+    /** Only partitions with a position are assigned to the consumer, which would try to reset the others. */
     private final Map<TopicPartition, Long> positions = new HashMap<>();
 
     private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
-    // Volatile: set by the owner, read by who asks for the consumer's id.
+    // Volatile: set by the owner, read when client instance ids are fetched.
     private volatile boolean atWork;
-    // Volatile: set by who closes the log, read by the owner.
+    // Volatile: set by the thread that closes the log, read by the owner.
     private volatile boolean closed;
 
     /**
-     * Makes a reader without partitions.
+     * Creates a reader without partitions.
      *
-     * @param consumer read-committed, without a group and without a reset policy; becomes the reader's own
+     * @param consumer read-committed, without a group or reset policy; closed with the reader
      * @param config the consumer's settings
-     * @param onClose called when it is closed
      */
     KafkaReader(
             Consumer<byte[], byte[]> consumer,
@@ -88,12 +87,12 @@ final class KafkaReader implements LogReader {
         return clientId;
     }
 
-    /** Returns whether it has something to read: else its consumer talks to no broker. May be called from any thread. */
+    /** Returns whether the consumer has partitions; otherwise it contacts no broker. Thread-safe. */
     boolean isAtWork() {
         return atWork;
     }
 
-    /** Returns the id under which brokers keep the consumer's metrics; may be called from any thread. */
+    /** Returns the consumer's client instance id. Thread-safe. */
     Uuid instanceId(Duration timeout) {
         return consumer.clientInstanceId(timeout);
     }
@@ -257,7 +256,7 @@ final class KafkaReader implements LogReader {
                 wakeups.drainPermits();
             }
         } catch (InterruptedException interrupt) {
-            throw new InterruptException(interrupt); // sets the thread's interrupt again
+            throw new InterruptException(interrupt); // restores the interrupt status
         }
         if (closed) {
             close();
@@ -300,7 +299,7 @@ final class KafkaReader implements LogReader {
             return OptionalLong.empty();
         }
         if (!stableEnds.containsKey(partition)) {
-            noteStableEnd(partition, position); // nothing has come from there yet, which may be all there is
+            noteStableEnd(partition, position); // nothing fetched yet; the position may already be the end
         }
         @Nullable Long end = stableEnds.get(partition);
         return end == null ? OptionalLong.empty() : OptionalLong.of(Math.max(0, end - position));
@@ -319,7 +318,7 @@ final class KafkaReader implements LogReader {
         onClose.run();
     }
 
-    /** Closes it for whoever closes the log: if its owner is just reading, then as soon as that poll has ended. */
+    /** Closes the reader from another thread. If a poll is in progress, the owner closes it when woken. */
     void closeFromOutside() {
         closed = true;
         try {

@@ -46,16 +46,12 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 
 /**
- * Topics and offsets of brokers.
+ * Implements topic and offset operations with Kafka's admin client. Thread-safe.
  *
- * <p>Thread-safe: the admin client is.
- *
- * @param admin asks the brokers
- * @param contact made before the first question
- * @param settings of topics
- * @param rights of the admin client
- * @param replicationFactor of new topics; empty leaves it to the broker
- * @param ends of this client's transactions
+ * @param contact checks connectivity before the first request
+ * @param rights explains the admin client's authorization failures
+ * @param replicationFactor for new topics; empty for the broker's default
+ * @param ends waits for this client's transactions to become visible
  */
 record KafkaTopics(
         Admin admin,
@@ -175,7 +171,7 @@ record KafkaTopics(
         awaitHeard(() -> !names().contains(topic), "topic " + topic + " was deleted, but brokers still know it");
     }
 
-    /** The controller knows of a topic, or that it is gone; the brokers hear of it a little later. */
+    /** Waits for a topic creation or deletion to propagate from the controller to the brokers. */
     private void awaitHeard(BooleanSupplier heard, String otherwise) {
         long startNanos = clock.nanoTime();
         while (!heard.getAsBoolean()) {
@@ -246,7 +242,7 @@ record KafkaTopics(
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
         Map<TopicPartition, Long> offsets = new HashMap<>(stableOffsets(partitions));
         offsets(partitions, OffsetSpec.forTimestamp(timestampMs)).forEach((partition, offset) -> {
-            if (offset >= 0) { // else no record is so late
+            if (offset >= 0) { // negative if no record is at or after the timestamp
                 offsets.put(partition, offset);
             }
         });
@@ -273,7 +269,7 @@ record KafkaTopics(
         return offsets;
     }
 
-    /** The admin client looks for a partition that does not exist until its time is over. */
+    /** Fails fast, because the admin client would retry a missing partition until it times out. */
     private void requireExisting(Collection<TopicPartition> partitions) {
         Map<String, Integer> counts = new HashMap<>();
         for (TopicPartition partition : partitions) {
@@ -292,7 +288,7 @@ record KafkaTopics(
             return Map.of();
         }
         Map<TopicPartition, OffsetAndMetadata> answer = told(groupId, partitions);
-        // A partition without an offset is null; one whose offset the broker would not tell is not there at all.
+        // A partition without an offset maps to null; one for which the broker returned an error is absent.
         Set<TopicPartition> untold = new HashSet<>(partitions);
         untold.removeAll(answer.keySet());
         if (!untold.isEmpty()) {

@@ -37,15 +37,15 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes transactions with a producer of its own.
+ * Writes transactions with a dedicated producer.
  *
- * <p>Calls of the producer that wait for an answer are made on other threads, one after the other. The producer begins a transaction
- * with the first record or offset: before that there is nothing to end.
+ * <p>Blocking transactional calls run sequentially on other threads. The producer's transaction begins lazily, with the
+ * first record or offset.
  *
- * <p>Brokers answer a transaction that has outlived its timeout in three ways, one of which ends the producer. So its age is measured
- * here, from before its first record, and a transaction that is too old is not sent to be committed.
+ * <p>Brokers report a timed-out transaction in three ways, one of which is fatal to the producer. The writer therefore
+ * tracks the age itself, from just before the first record, and never tries to commit an expired transaction.
  *
- * <p>Owner: the thread that has the open transaction; another one may begin the next.
+ * <p>Each transaction is confined to one thread; another thread may begin the next.
  */
 final class KafkaWriter implements TransactionalWriter {
     private final Producer<byte[], byte[]> producer;
@@ -62,7 +62,7 @@ final class KafkaWriter implements TransactionalWriter {
     private final String transactionalId;
     private Owner owner;
     private @Nullable OpenTransaction transaction;
-    /** Whether the end that is under way is a commit; null if none is or it was looked at. */
+    /** The pending commit or abort; null if there is none or its result has been applied. */
     private @Nullable Ending ending;
 
     private boolean committed;
@@ -70,13 +70,10 @@ final class KafkaWriter implements TransactionalWriter {
     private volatile boolean closed;
 
     /**
-     * Makes a writer.
+     * Creates a writer.
      *
-     * @param producer opened, becomes the writer's own
-     * @param rights of the producer
-     * @param limits what its records are held against
-     * @param offsetLimits what its offsets are held against
-     * @param blockingCalls runs each call on a thread of its own
+     * @param producer has initialized transactions; closed with the writer
+     * @param blockingCalls runs each call on a separate thread
      */
     KafkaWriter(
             Producer<byte[], byte[]> producer,
@@ -112,7 +109,7 @@ final class KafkaWriter implements TransactionalWriter {
         return transactionalId;
     }
 
-    /** Returns the id under which brokers keep the producer's metrics; may be called from any thread. */
+    /** Returns the producer's client instance id. Thread-safe. */
     Uuid instanceId(Duration timeout) {
         return producer.clientInstanceId(timeout);
     }
@@ -134,7 +131,7 @@ final class KafkaWriter implements TransactionalWriter {
         committed = false;
     }
 
-    /** Takes note of the end of the last transaction. */
+    /** Applies the result of the last commit or abort. */
     private void settle() {
         Ending last = ending;
         if (transaction == null || (last != null && last.reply().isDone())) {
@@ -198,7 +195,7 @@ final class KafkaWriter implements TransactionalWriter {
     private void refused(OpenTransaction open, TopicPartition partition, Exception failure) {
         RuntimeException cause = KafkaFailures.of(failure);
         if (cause instanceof CommitFailedException) {
-            return; // of the offsets: whoever sends them says it, and knows why
+            return; // caused by the offset commit, which sendOffsets reports in more detail
         }
 
         if (RecordValidation.isRejectedBatch(cause)) {
@@ -215,7 +212,10 @@ final class KafkaWriter implements TransactionalWriter {
         open.fail(refusedId(rights.explainTopic(reason, AclOperation.WRITE, Set.of(partition.topic()))));
     }
 
-    /** Returns whether the topic may have been deleted, or take less than before. A producer waits for one that is gone until time is up. */
+    /**
+     * Returns whether the topic may have been deleted or its size limit lowered. A producer reports a deleted topic as
+     * a timeout.
+     */
     private static boolean mayComeFromTheTopic(Exception failure) {
         return failure instanceof RecordTooLargeException
                 || failure instanceof RecordBatchTooLargeException
@@ -241,7 +241,7 @@ final class KafkaWriter implements TransactionalWriter {
         }
     }
 
-    /** The caller would take the size of an earlier record for a refusal of the one it is appending. */
+    /** Throws any earlier failure. A size error is wrapped, or the caller would blame the current record. */
     private static void requireWritable(OpenTransaction open) {
         RuntimeException failure = open.failure();
         if (failure != null) {
@@ -311,7 +311,8 @@ final class KafkaWriter implements TransactionalWriter {
                     producer.sendOffsetsToTransaction(offsets, member);
                     return;
                 } catch (TimeoutException noAnswerYet) {
-                    // The producer wants the same call again; a transaction that has become too old ends this.
+                    // After a timeout the producer requires the same call again. The transaction timeout bounds the
+                    // loop.
                     failIfTooOld(open);
                 }
             }
@@ -359,7 +360,7 @@ final class KafkaWriter implements TransactionalWriter {
             open.markOutcomeUnknown();
             throw noAnswer;
         } catch (RuntimeException failure) {
-            throwFailureOf(open); // what went wrong with its records says more
+            throwFailureOf(open); // a send failure is more informative
             throw refusedId(KafkaFailures.of(failure));
         }
         switch (completion) {
@@ -407,7 +408,7 @@ final class KafkaWriter implements TransactionalWriter {
         CompletableFuture<T> reply = new CompletableFuture<>();
         ending = new Ending(isCommit, reply);
         CompletableFuture<T> shown = new CompletableFuture<>();
-        // The reply is there before anybody hears of it: who hears may begin the next transaction at once.
+        // Complete the internal future first: the caller may begin the next transaction as soon as its own completes.
         Runnable made = () -> {
             try {
                 T result = call.get();
@@ -436,11 +437,6 @@ final class KafkaWriter implements TransactionalWriter {
         }
     }
 
-    /**
-     * An end that was asked for. Immutable.
-     *
-     * @param isCommit or an abort
-     * @param reply done when it has completed or has failed
-     */
+    /** A requested commit or abort. */
     private record Ending(boolean isCommit, CompletableFuture<?> reply) {}
 }

@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The identity that a member of a group keeps over restarts (KIP-345): a random id in a file of the member's directory, held by one
+ * A static member id that survives restarts (KIP-345): a random id in a file in the member's directory, locked by one
  * process at a time.
  *
- * <p>Thread-safe: immutable but for its lock.
+ * <p>Thread-safe.
  */
 final class MemberIdentity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberIdentity.class);
@@ -32,9 +32,9 @@ final class MemberIdentity implements AutoCloseable {
     }
 
     /**
-     * Takes the identity that lives in a directory; makes one if there is none.
+     * Locks and reads the identity in a directory, creating it if necessary.
      *
-     * @return empty if another member, of this process or of another, has it: then this one is new each time
+     * @return empty if another member holds the lock, in which case the caller joins as a dynamic member
      * @throws InvalidConfigurationException if the directory cannot be used
      */
     static Optional<MemberIdentity> in(Path home) {
@@ -78,7 +78,7 @@ final class MemberIdentity implements AutoCloseable {
         return instanceId;
     }
 
-    /** Gives the identity up to the next member with this directory. */
+    /** Releases the identity for the next member that uses this directory. */
     @Override
     public void close() {
         try {

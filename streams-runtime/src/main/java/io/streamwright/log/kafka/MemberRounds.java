@@ -15,10 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member's way through the rounds of its group: calls the participant, and knows the member's place and whether another round is
- * wanted.
+ * Tracks one member's rebalances: calls the participant, and holds the group metadata and pending rebalance requests.
  *
- * <p>Thread-safe: the member's thread goes through the rounds, others see what is volatile or atomic.
+ * <p>Rebalances run on the membership thread; other threads use only volatile or atomic fields.
  */
 final class MemberRounds implements GroupAssignor.Rounds {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRounds.class);
@@ -27,21 +26,15 @@ final class MemberRounds implements GroupAssignor.Rounds {
     private final GroupParticipant participant;
     private final CompletableFuture<ConsumerGroupMetadata> joined = new CompletableFuture<>();
     private final AtomicInteger wanted = new AtomicInteger();
-    /** How many of the rounds that were wanted had been when the last introduction was made: that round is theirs. */
+    /** The value of {@code wanted} when metadata was last sent; that rebalance satisfies those requests. */
     private volatile int covered;
 
     private volatile @Nullable ConsumerGroupMetadata place;
-    /** Done when the round has ended that is going on, or the next one. */
+    /** Completes when the current or next rebalance ends. */
     private volatile CompletableFuture<ConsumerGroupMetadata> next = new CompletableFuture<>();
 
     private @Nullable RuntimeException refusal;
 
-    /**
-     * Makes rounds of which none has begun.
-     *
-     * @param protocol what is spoken; all members of a group speak the same
-     * @param participant speaks it
-     */
     MemberRounds(String protocol, GroupParticipant participant) {
         this.protocol = protocol;
         this.participant = participant;
@@ -52,15 +45,15 @@ final class MemberRounds implements GroupAssignor.Rounds {
         return protocol;
     }
 
-    /** Returns what is done when the first round has ended, or has failed. */
+    /** Returns a future for the outcome of the first rebalance. */
     CompletableFuture<ConsumerGroupMetadata> joined() {
         return joined;
     }
 
     /**
-     * Returns the member's place in the last round.
+     * Returns the group metadata from the last rebalance.
      *
-     * @throws IllegalStateException if none has ended yet
+     * @throws IllegalStateException if none has completed yet
      */
     ConsumerGroupMetadata place() {
         ConsumerGroupMetadata last = place;
@@ -71,14 +64,13 @@ final class MemberRounds implements GroupAssignor.Rounds {
     }
 
     /**
-     * Returns whether the group has gone on with this member since it had a place: what was sent from that place is refused, but the member
-     * has lost nothing.
+     * Returns whether the group has rebalanced since {@code former} and kept this member. If so, commits with the old
+     * metadata are rejected, but the membership is intact.
      *
-     * @param former the place
-     * @param limit how long to wait, as the log knows of a new generation before its members do
+     * @param limit how long to wait, since the broker knows of a new generation before the members do
      */
     boolean hasGoneOnFrom(ConsumerGroupMetadata former, Duration limit) {
-        CompletableFuture<ConsumerGroupMetadata> coming = next; // taken first, so that no round ends unseen
+        CompletableFuture<ConsumerGroupMetadata> coming = next; // read first, so that no rebalance is missed
         ConsumerGroupMetadata now = place();
         if (now.equals(former)) {
             try {
@@ -86,18 +78,18 @@ final class MemberRounds implements GroupAssignor.Rounds {
             } catch (TimeoutException | ExecutionException none) {
                 return false;
             } catch (InterruptedException interrupt) {
-                throw new InterruptException(interrupt); // sets the thread's interrupt again
+                throw new InterruptException(interrupt); // restores the interrupt status
             }
         }
         return now.memberId().equals(former.memberId());
     }
 
-    /** Wants a round that begins after this call. */
+    /** Requests a rebalance that starts after this call. */
     void want() {
         wanted.incrementAndGet();
     }
 
-    /** Returns whether a round is wanted that has not begun. */
+    /** Returns whether a requested rebalance has yet to start. */
     boolean isRoundWanted() {
         if (wanted.get() <= covered && participant.wantsRound()) {
             want();
@@ -122,7 +114,7 @@ final class MemberRounds implements GroupAssignor.Rounds {
     public void assigned(ConsumerGroupMetadata newPlace, byte[] part) {
         ConsumerGroupMetadata last = place;
         if (last != null && !last.memberId().equals(newPlace.memberId())) {
-            // The group had forgotten the member, which has joined again under another id.
+            // The member was expelled and has rejoined under a new id.
             participant.lost();
         }
         place = newPlace;
@@ -134,23 +126,23 @@ final class MemberRounds implements GroupAssignor.Rounds {
             participant.assigned(newPlace.generationId(), part);
             joined.complete(newPlace);
         } catch (RuntimeException failure) {
-            refusal = failure; // thrown from here it would be the consumer's, wrapped
+            refusal = failure; // deferred, because the consumer would wrap it
         }
     }
 
-    /** Throws what the participant has thrown when it was told its part. */
+    /** Rethrows the exception, if any, from the participant's assignment callback. */
     void throwRefusal() {
         if (refusal != null) {
             throw refusal;
         }
     }
 
-    /** Says that the log refuses something, and returns whether to ask again. */
+    /** Reports an authorization failure and returns whether to retry. */
     boolean refused(RuntimeException cause) {
         return !joined.completeExceptionally(cause) && participant.refused(cause);
     }
 
-    /** Says that the membership has ended, and does not come back. */
+    /** Reports that the membership has failed permanently. */
     void fail(RuntimeException cause) {
         next.completeExceptionally(cause);
         if (!joined.completeExceptionally(cause)) {

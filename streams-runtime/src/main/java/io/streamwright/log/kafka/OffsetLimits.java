@@ -6,20 +6,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
 
 /**
- * What the metadata of offsets is held against: a broker's refusal would end the producer, and lose its type on the way.
+ * Checks the size of offset metadata before it is sent, because a broker's rejection is fatal to the producer and loses
+ * its exception type.
  *
- * <p>Immutable; a broker with another limit than the usual is asked each time it matters.
- *
- * @param broker has the limit
+ * <p>The broker's limit is read each time metadata exceeds the default limit.
  */
 record OffsetLimits(BrokerSettings broker) {
     private static final int USUAL_LIMIT = 4096;
 
-    /**
-     * Passes if a broker takes these offsets.
-     *
-     * @throws OffsetMetadataTooLarge if not; nothing was sent
-     */
+    /** Throws {@link OffsetMetadataTooLarge} if any offset's metadata exceeds the broker's limit. */
     void check(Map<TopicPartition, OffsetAndMetadata> offsets) {
         offsets.forEach((partition, offset) -> {
             int length = offset.metadata().length();

@@ -8,13 +8,13 @@ import java.util.Map;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 
 /**
- * A member of a group in which one is at work: whoever was last, or the one of two newcomers with the smaller id. The others are told
- * so, and fail.
+ * Elects the single active member of an exclusive group: the most recently active one, with ties going to the smaller
+ * member id. The other members fail.
  *
- * <p>A member says: format (1 byte), and the generation in which it was at work last, or -1. It is told: format, and 1 for being at work
- * or 0.
+ * <p>Member metadata is a format byte and the last generation in which the member was active, or -1. An assignment is a
+ * format byte and 1 for active or 0 for rejected.
  *
- * <p>Owner: the thread of the membership.
+ * <p>Confined to the membership thread.
  */
 final class OneAtWork implements GroupParticipant {
     private static final byte FORMAT = 1;
@@ -58,9 +58,9 @@ final class OneAtWork implements GroupParticipant {
     }
 
     /**
-     * Takes note of being at work.
+     * Records that this member is active.
      *
-     * @throws GroupMaxSizeReachedException if another member is
+     * @throws GroupMaxSizeReachedException if another member was elected
      */
     @Override
     public void assigned(int generation, byte[] part) {
@@ -74,16 +74,16 @@ final class OneAtWork implements GroupParticipant {
 
     @Override
     public void lost() {
-        // Whether another one is at work by now shows in the next round: whoever was last goes before.
+        // The next rebalance shows whether another member has become active meanwhile.
     }
 
     @Override
     public boolean refused(RuntimeException cause) {
-        return false; // its commits are refused as well, and whoever makes them decides
+        return false; // commits are rejected too, and the committer handles that
     }
 
     @Override
     public void failed(RuntimeException cause) {
-        // Whoever joined sees it by its commits, which are refused.
+        // The caller finds out when its commits are rejected.
     }
 }

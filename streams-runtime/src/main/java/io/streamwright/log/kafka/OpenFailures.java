@@ -5,14 +5,13 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
 
-/**
- * Says why a transactional id could not be opened. Immutable.
- *
- * @param broker asked where the producer's failure does not tell
- */
+/** Explains why a transactional id could not be opened, using broker settings if the producer's error is vague. */
 record OpenFailures(BrokerSettings broker, WriterOptions options) {
 
-    /** Returns what to throw: a timeout that is too long, of which the producer says only that it is unexpected, gets its type. */
+    /**
+     * Returns the exception to throw, giving a specific type to the producer's generic error for an excessive
+     * transaction timeout.
+     */
     RuntimeException of(RuntimeException thrown) {
         RuntimeException failure = KafkaFailures.of(thrown);
         if (failure.getClass() != KafkaException.class) {

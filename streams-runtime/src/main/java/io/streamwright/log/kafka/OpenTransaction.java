@@ -15,31 +15,29 @@ import org.apache.kafka.common.errors.TransactionAbortedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction as its writer sees it: what was sent of it and how that went.
+ * The writer-side state of one transaction.
  *
- * <p>Owner: the writer; {@link Destination#onCompletion}, {@link #fail} and {@link #outcomeIsUnknown} are called from the producer's thread and
- * from those that make its blocking calls, and touch concurrent fields only.
+ * <p>Confined to the writer, except that {@link Destination#onCompletion}, {@link #fail} and {@link #outcomeIsUnknown}
+ * use only concurrent fields and may be called from producer and blocking-call threads.
  */
 final class OpenTransaction {
     private final Map<TopicPartition, Destination> destinations = new HashMap<>();
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
-    // Volatile: set where the commit is made, read by the owner.
+    // Volatile: set by the committing thread, read by the owner.
     private volatile boolean outcomeUnknown;
     private @Nullable Long startNanos;
     private boolean endRequested;
-    /** Ends when all blocking calls that were asked for so far have been made. */
+    /** Completes when all blocking calls queued so far have finished. */
     private CompletableFuture<?> calls = CompletableFuture.completedFuture(null);
 
     boolean isBegun() {
         return startNanos != null;
     }
 
-    /** Takes note that the producer has begun it. */
     void begun(long nowNanos) {
         startNanos = nowNanos;
     }
 
-    /** Returns whether the log may have ended it by now. */
     boolean isOlderThan(long nanos, long nowNanos) {
         return startNanos != null && nowNanos - startNanos > nanos;
     }
@@ -57,8 +55,8 @@ final class OpenTransaction {
     }
 
     /**
-     * Says why it cannot commit; the first reason stays, unless it is only that other records were wrong. That records were dropped by
-     * its own abort is none.
+     * Records why the transaction cannot commit. The first reason is kept, unless it is the generic error caused by
+     * other invalid records. Failures caused by the transaction's own abort are ignored.
      */
     void fail(RuntimeException reason) {
         if (!(reason instanceof TransactionAbortedException)) {

@@ -8,18 +8,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Members that keep this one out of its group because they speak another protocol, as instances of Kafka Streams do.
+ * Waits for members with an incompatible protocol, such as Kafka Streams instances, to leave the group.
  *
- * <p>Those that were stopped are members until their sessions are over, as Kafka Streams does not leave the group when it is closed: they
- * are waited for. Who is still there after that is at work.
+ * <p>Kafka Streams does not leave the group on close, so stopped instances remain until their sessions expire. Any
+ * member that stays longer is considered to be running.
  *
- * <p>Owner: the thread of the membership; others may ask whether somebody is waited for.
+ * <p>Confined to the membership thread, except for {@link #isWaiting()}.
  */
 final class OtherMembers {
     private static final Logger LOG = LoggerFactory.getLogger(OtherMembers.class);
-    /** What an instance has if its settings do not say something else. */
+    /** Kafka's default {@code session.timeout.ms}. */
     private static final Duration USUAL_SESSION = Duration.ofSeconds(45);
-    /** How much later than the end of a session the broker may notice it. */
+    /** Allowance for the broker to notice an expired session. */
     private static final Duration MARGIN = Duration.ofSeconds(15);
 
     private static final long NOBODY = -1;
@@ -29,14 +29,14 @@ final class OtherMembers {
     private final Duration limit;
     private final Clock clock;
     private long metNanos = NOBODY;
-    // Volatile: written by the thread of the membership, read by whoever waits for it.
+    // Volatile: written by the membership thread, read by the joining thread.
     private volatile boolean isWaiting;
 
     /**
-     * Makes it for a member that has met nobody.
+     * Creates a tracker.
      *
-     * @param names returns who is in the group, for messages
-     * @param session how long this member's own session lasts: the others probably have the same settings
+     * @param names lists the group's members, for messages
+     * @param session this member's session timeout, which the others probably share
      */
     OtherMembers(String groupId, Supplier<String> names, Duration session, Clock clock) {
         this.groupId = groupId;
@@ -46,9 +46,9 @@ final class OtherMembers {
     }
 
     /**
-     * The group has refused this member because of others.
+     * Records that a join was rejected because of incompatible members.
      *
-     * @throws InconsistentGroupProtocolException if they are there for longer than members that were stopped can be
+     * @throws InconsistentGroupProtocolException if they have outlasted their session timeout
      */
     void met(InconsistentGroupProtocolException refusal) {
         if (!isWaiting) {
@@ -73,12 +73,11 @@ final class OtherMembers {
         }
     }
 
-    /** The group takes this member. */
+    /** Records that the join succeeded. */
     void gone() {
         isWaiting = false;
     }
 
-    /** Returns whether somebody is waited for. */
     boolean isWaiting() {
         return isWaiting;
     }

@@ -8,12 +8,10 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the records of one producer are held against before it sees them.
+ * Checks records against topic and producer limits before they reach the producer. Thread-safe.
  *
- * <p>Thread-safe: the topics' limits are, the rest does not change.
- *
- * @param maxRequestBytes what the producer takes
- * @param compresses whether batches become smaller than their records, so that only the broker can tell whether one is too large
+ * @param maxRequestBytes the producer's {@code max.request.size}
+ * @param compresses whether batches are compressed, so that only the broker can check the topic's size limit
  */
 record RecordLimits(TopicLimits topics, int maxRequestBytes, boolean compresses) {
 

@@ -5,15 +5,15 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many bytes a record takes in Kafka's format (magic 2), uncompressed. Immutable: holds nothing.
+ * Computes the uncompressed size of a record in Kafka's batch format (magic 2).
  *
- * <p>A batch has a header, a record its own length, attributes, the two differences to its batch's timestamp and offset, then key, value
- * and headers, each with its length before it. Lengths and differences are zigzag numbers of variable size.
+ * <p>After the batch header, each record has a length, attributes, timestamp and offset deltas, and a length-prefixed
+ * key, value and headers. Lengths and deltas are zigzag varints.
  */
 final class RecordSize {
     static final int BATCH_HEADER = 61;
     private static final int ATTRIBUTES = 1;
-    /** What the producer counts for a record beside its key, value and headers, whatever these are. */
+    /** The producer's fixed estimate of a record's size without key, value and headers. */
     private static final int MAX_RECORD_OVERHEAD = 21;
 
     private RecordSize() {}
@@ -24,7 +24,7 @@ final class RecordSize {
         return BATCH_HEADER + varint(body) + body;
     }
 
-    /** Returns what a producer holds against {@code max.request.size}. */
+    /** Returns the size estimate that a producer compares with {@code max.request.size}. */
     static long upperBound(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
         return BATCH_HEADER + MAX_RECORD_OVERHEAD + contents(key, value, headers);
     }

@@ -15,12 +15,12 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What topics take: their partitions and the size of their records, looked up once for each topic and then kept.
+ * Caches each topic's partition count and record limits.
  *
- * <p>What can be refused is refused before the producer sees it: there it would end the transaction, and a record that is too large
- * beside one that is small would be sent again and again.
+ * <p>They allow rejecting a record before it reaches the producer, where it would fail the transaction. An oversized
+ * record batched with a small one would even be resent indefinitely.
  *
- * <p>Thread-safe: looked up twice at worst.
+ * <p>Thread-safe: a race at worst repeats a lookup.
  */
 final class TopicLimits {
     private final KafkaTopics topics;
@@ -32,7 +32,7 @@ final class TopicLimits {
     }
 
     /**
-     * Returns what a partition's topic takes; blocks if it was not asked for before.
+     * Returns the limits of a partition's topic, blocking on a cache miss.
      *
      * @throws UnknownTopicOrPartitionException if the partition does not exist
      */
@@ -66,21 +66,20 @@ final class TopicLimits {
         }
     }
 
-    /** Returns the lowest {@code max.message.bytes} that any topic had when it was looked up; the highest number there is before that. */
+    /** Returns the lowest {@code max.message.bytes} seen so far; initially {@link Integer#MAX_VALUE}. */
     int leastMessageBytes() {
         return leastMessageBytes.get();
     }
 
-    /** Has the topic looked up anew when it is used next. */
+    /** Invalidates the topic's cached limits. */
     void forget(String topic) {
         known.remove(topic);
     }
 
     /**
-     * What one topic takes. Immutable.
+     * The limits of one topic.
      *
-     * @param partitions how many it has
-     * @param maxMessageBytes of a batch that holds a record alone
+     * @param maxMessageBytes the maximum size of a single-record batch
      */
     record Limit(int partitions, int maxMessageBytes, RecordRules rules) {
         static Limit of(int partitions, Map<String, String> settings) {

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes one regular expression of several, as a consumer takes one. Immutable: holds nothing. */
+/** Combines topic patterns, since a consumer can subscribe to only one. */
 final class TopicPatterns {
     private static final Map<Integer, String> LETTERS = new TreeMap<>(Map.of(
             Pattern.UNIX_LINES, "d",
@@ -21,7 +21,7 @@ final class TopicPatterns {
 
     private TopicPatterns() {}
 
-    /** Returns what matches these names, and what these expressions match. */
+    /** Returns a pattern that matches any of the names or patterns. */
     static Pattern anyOf(Collection<String> names, Collection<Pattern> patterns) {
         return Pattern.compile(Stream.concat(
                         new TreeSet<>(names).stream().map(Pattern::quote),

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits until ended transactions are visible: a broker answers when the end is decided, and writes the markers afterwards.
- * A failure to find out is only logged, because it does not change the decision.
+ * Waits until ended transactions are visible: a broker responds once the outcome is decided, and writes the markers
+ * afterwards. A failed wait is only logged, because it does not change the outcome.
  *
  * <p>Thread-safe.
  */

@@ -1,8 +1,8 @@
 /**
- * Apache Kafka as the log: {@link io.streamwright.log.LogClient} over Kafka's clients.
+ * Implements {@link io.streamwright.log.LogClient} with Apache Kafka's clients.
  *
- * <p>Nothing else sees a producer, a consumer or an admin client. Their failures get their final form in {@link
- * io.streamwright.log.kafka.KafkaFailures}.
+ * <p>No other package uses a producer, consumer or admin client. {@link io.streamwright.log.kafka.KafkaFailures}
+ * translates their exceptions.
  */
 @NullMarked
 package io.streamwright.log.kafka;

@@ -20,15 +20,15 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 
 /**
- * Makes sure, before the first question, that brokers can be talked to; if not, says which setting is wrong.
+ * Checks before the first request that the brokers are reachable, and otherwise names the setting to fix.
  *
- * <p>Thread-safe: whether it was made is one volatile flag, and it may be made twice.
+ * <p>Thread-safe: a race at worst repeats the check.
  */
 public final class FirstContact {
     private static final Duration DEFAULT_LIMIT = Duration.ofMinutes(1);
     private static final int ROUND_MS = Math.toIntExact(Duration.ofSeconds(2).toMillis());
 
-    /** What to look at when brokers refuse a client. */
+    /** The settings to check for each kind of authentication failure. */
     private static final Map<Class<? extends AuthenticationException>, String> SETTINGS = new LinkedHashMap<>();
 
     static {
@@ -47,15 +47,15 @@ public final class FirstContact {
     private final Duration limit;
     private final IntConsumer question;
     private final Clock clock;
-    // Volatile: whoever does not see it yet makes contact once more.
+    // Volatile: shared by all calling threads.
     private volatile boolean made;
 
     /**
-     * Asks nothing yet.
+     * Creates the check without connecting.
      *
-     * @param addresses of brokers, with commas between them
-     * @param client settings of the client that asks
-     * @param question has the client ask what everybody may, and waits for the answer: so many milliseconds at most
+     * @param addresses comma-separated broker addresses
+     * @param client the client's settings
+     * @param question sends a request that needs no ACL, and waits up to the given milliseconds for the response
      */
     public FirstContact(String addresses, Map<String, ?> client, IntConsumer question, Clock clock) {
         this.addresses = addresses;
@@ -72,11 +72,11 @@ public final class FirstContact {
     }
 
     /**
-     * Returns when a broker has answered, now or before: they may be restarting, and have as long as for any other answer ({@code
-     * default.api.timeout.ms}).
+     * Blocks until a broker has responded at least once. Brokers may be restarting, so this waits up to {@code
+     * default.api.timeout.ms}.
      *
-     * @throws InvalidConfigurationException if the settings do not fit the brokers
-     * @throws TimeoutException if nobody answers; that may pass
+     * @throws InvalidConfigurationException if the security settings do not match the brokers'
+     * @throws TimeoutException if no broker responds, which may be transient
      */
     public void ensure() {
         long startNanos = clock.nanoTime();
@@ -112,9 +112,9 @@ public final class FirstContact {
     }
 
     /**
-     * Returns what is found at the addresses.
+     * Probes each address and describes the results.
      *
-     * @throws InvalidConfigurationException if it is a broker that speaks another protocol
+     * @throws InvalidConfigurationException if a broker uses a different security protocol
      */
     private String lookAround() {
         List<String> found = new ArrayList<>();
@@ -123,7 +123,7 @@ public final class FirstContact {
             try {
                 ListenerProbe probe = ListenerProbe.of(server);
                 Optional<String> theirs = probe.protocol();
-                // A broker that is going down closes connections, too: it would not do so twice in the same way.
+                // Probe twice: a broker that is shutting down also closes connections, but not twice in the same way.
                 if (theirs.isPresent()
                         && !theirs.get().equals(protocol)
                         && probe.protocol().equals(theirs)) {

@@ -17,22 +17,17 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Finds out which security protocol a broker's listener speaks. A client that speaks another one is not told so: its connections are
- * closed, and it tries again until its time is over.
+ * Detects the security protocol of a broker's listener. A client with the wrong protocol gets no error: it is
+ * disconnected and retries until it times out.
  *
- * <p>Asks for the broker's API versions, which everybody may, and sends nothing else: so it need not know whom it asks.
- *
- * <p>Immutable.
- *
- * @param host of the listener
- * @param port of the listener
+ * <p>The probe sends only unauthenticated ApiVersions requests, so it need not verify the broker's identity.
  */
 record ListenerProbe(String host, int port) {
     private static final int LIMIT_MS = Math.toIntExact(Duration.ofSeconds(2).toMillis());
     private static final short API_VERSIONS = 18;
     private static final short NO_CLIENT_ID = -1;
     private static final int REQUEST_BYTES = 10;
-    /** An answer that claims to be longer is none: it is something else than Kafka's protocol. */
+    /** A larger response length means that the peer is not using the Kafka protocol. */
     private static final int MAX_ANSWER_BYTES = 64 * 1024;
 
     /** Returns the probe of {@code host:port}. */
@@ -43,9 +38,9 @@ record ListenerProbe(String host, int port) {
     }
 
     /**
-     * Returns the protocol, as {@code security.protocol} names it; empty if it cannot be told.
+     * Returns the listener's {@code security.protocol}; empty if it cannot be determined.
      *
-     * @throws IOException if nobody listens, or there is no answer
+     * @throws IOException if the connection fails or times out
      */
     Optional<String> protocol() throws IOException {
         try (Socket plain = connect()) {
@@ -78,7 +73,7 @@ record ListenerProbe(String host, int port) {
         }
     }
 
-    /** Asks for the API versions. Who has to log in may ask once, before that; at the second time the connection is closed. */
+    /** Sends an ApiVersions request. A SASL listener allows one before authentication and disconnects on the second. */
     private static boolean isAnswered(Socket socket) throws IOException {
         ByteBuffer request = ByteBuffer.allocate(Integer.BYTES + REQUEST_BYTES)
                 .putInt(REQUEST_BYTES)
@@ -100,7 +95,7 @@ record ListenerProbe(String host, int port) {
         }
     }
 
-    /** Whoever answers: nothing is told to it. Immutable. */
+    /** Trusts any server certificate, because the probe sends no credentials or data. */
     private static final class Anybody implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) {

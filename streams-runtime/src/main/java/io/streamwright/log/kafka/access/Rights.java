@@ -12,46 +12,42 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 
 /**
- * Says of a call that brokers refuse whose right to what is missing: they answer little more than no.
- *
- * <p>Immutable.
- *
- * @param principal whom the brokers refuse
+ * Rewrites the brokers' terse authorization failures to name the principal, operation and resource of the missing ACL.
  */
 public record Rights(String principal) {
     private static final Pattern USER_NAME = Pattern.compile("\\busername\\s*=\\s*\"([^\"]+)\"");
 
-    /** Returns the rights of a client, whose settings tell who it is only if it logs in with a name. */
+    /** Creates an instance for a client. The principal is known only if its JAAS configuration has a username. */
     public static Rights of(Map<String, ?> client) {
         Matcher login = USER_NAME.matcher(String.valueOf(client.get(SaslConfigs.SASL_JAAS_CONFIG)));
         return new Rights(login.find() ? "User:" + login.group(1) : "the application's principal");
     }
 
     /**
-     * Returns what to throw instead of a failure: itself, unless a right on a topic is missing.
+     * Explains a topic authorization failure; returns any other failure unchanged.
      *
-     * @param operation which the call needs
-     * @param topics what the call was about, for where the failure does not say
+     * @param operation the operation that the call needs
+     * @param topics the call's topics, used if the failure names none
      */
     public RuntimeException explainTopic(RuntimeException failure, AclOperation operation, Collection<String> topics) {
         if (!(failure instanceof TopicAuthorizationException refused)) {
             return failure;
         }
         Set<String> names = refused.unauthorizedTopics().isEmpty() ? Set.copyOf(topics) : refused.unauthorizedTopics();
-        // Whoever may read or write may describe: who may not has neither right.
+        // READ and WRITE each imply DESCRIBE, so a principal without DESCRIBE has neither.
         String right = operation == AclOperation.DESCRIBE ? "READ or WRITE" : operation.name();
         return explained(
                 new TopicAuthorizationException(lacks(right, "topic " + String.join(", ", names)), names), refused);
     }
 
-    /** Returns what to throw instead of a failure: itself, unless the right on the group is missing. */
+    /** Explains a group authorization failure; returns any other failure unchanged. */
     public RuntimeException explainGroup(RuntimeException failure, String groupId) {
         return failure instanceof GroupAuthorizationException
                 ? explained(new GroupAuthorizationException(lacks("READ", "group " + groupId), groupId), failure)
                 : failure;
     }
 
-    /** Returns what to throw instead of a failure: itself, unless the right on the transactional id is missing. */
+    /** Explains a transactional id authorization failure; returns any other failure unchanged. */
     public RuntimeException explainTransactionalId(RuntimeException failure, String id) {
         return failure instanceof TransactionalIdAuthorizationException
                 ? explained(

@@ -1,7 +1,7 @@
 /**
- * Whether brokers let an application in and what it may do there; above all, what to change if not.
+ * Diagnoses connection, authentication and ACL failures, and tells the user what to change.
  *
- * <p>Run by whoever calls the log. May use {@code loop}.
+ * <p>Runs on the calling thread. May use {@code loop}.
  */
 @NullMarked
 package io.streamwright.log.kafka.access;
