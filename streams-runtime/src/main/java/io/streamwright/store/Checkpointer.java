@@ -9,7 +9,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the {@link Checkpoint} of one store up to date, so that an age that forces a rebuild is never overestimated by much.
+ * Keeps the {@link Checkpoint} of one store recent, so that the store is not rebuilt because it looks older than it is.
  *
  * <p>Owner: the thread that owns the store.
  */

@@ -12,10 +12,9 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the entries of one store as a transaction saw them when it was opened.
+ * Iterates over a store's uncommitted changes merged with its committed entries, as of the iterator's creation.
  *
- * <p>Changes are a copy of that moment. Committed entries come from the backend, or from memory once {@link #detach} has
- * copied what is left of them.
+ * <p>The changes are a copy. Committed entries come from the backend, or from memory after {@link #detach}.
  *
  * <p>Owner: the worker that owns the task.
  */
@@ -25,18 +24,17 @@ final class MergedIterator implements StoreIterator {
     private final Consumer<MergedIterator> onClose;
     private BytesIterator committed;
     private int nextChange;
-    /** The entry it stands on; null behind the last. */
+    /** The current entry; null when exhausted. */
     private @Nullable Entry entry;
 
     private boolean closed;
 
     /**
-     * Opens on the first entry.
+     * Creates an iterator positioned at the first entry.
      *
-     * @param changes what the transaction changed, newest write of each key, in the order of iteration
-     * @param committed what is committed, in the same order; closed with this
-     * @param forward ascending or descending
-     * @param onClose told once when this is closed
+     * @param changes the latest uncommitted write of each key, in iteration order
+     * @param committed the committed entries in the same order; closed with this iterator
+     * @param onClose called once, on the first close
      */
     MergedIterator(List<Change> changes, BytesIterator committed, boolean forward, Consumer<MergedIterator> onClose) {
         this.changes = changes;
@@ -46,7 +44,7 @@ final class MergedIterator implements StoreIterator {
         this.entry = findNext();
     }
 
-    /** Merges the changes of two transactions: where both changed a key, the newer counts. */
+    /** Merges the sorted changes of two transactions. For equal keys, the newer change wins. */
     static List<Change> merge(List<Change> older, List<Change> newer, boolean forward) {
         if (older.isEmpty()) {
             return newer;
@@ -120,7 +118,7 @@ final class MergedIterator implements StoreIterator {
         return taken;
     }
 
-    /** Copies what is left of the committed entries, so that they may change. */
+    /** Copies the remaining committed entries, so that later commits do not affect this iterator. */
     void detach() {
         BytesIterator rest = CopiedEntries.of(committed);
         committed.close();
@@ -142,6 +140,5 @@ final class MergedIterator implements StoreIterator {
         return closed;
     }
 
-    /** One entry. Immutable. */
     private record Entry(Bytes key, byte[] value) {}
 }

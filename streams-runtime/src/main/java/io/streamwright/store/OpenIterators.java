@@ -11,17 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The iterators that processors have open on a store.
+ * Tracks the iterators that processors have open on a store, to report leaks.
  *
- * <p>To find the line that opens one costs as much as a look into a store. So lines are noted only when iterators have been forgotten:
- * when several are open at once, or one while no record is at work. A processor that forgets one forgets more.
+ * <p>Finding a call site costs as much as a store lookup, so call sites are recorded only once a leak is likely:
+ * several iterators are open at once, or one stays open between records. A processor that leaks one will leak more.
  *
  * <p>Owner: the worker that owns the task.
  */
 final class OpenIterators {
     private static final Logger LOG = LoggerFactory.getLogger(OpenIterators.class);
 
-    /** As many may be open at once where one operator calls the next. */
+    /** Chained operators may hold this many iterators without leaking any. */
     private static final int NOTED_FROM = 4;
 
     private static final int FIRST_WARNING = 100;
@@ -30,7 +30,7 @@ final class OpenIterators {
 
     private final String store;
     private final List<MergedIterator> open = new ArrayList<>();
-    /** Where each of them was opened. */
+    /** The call site of each open iterator. */
     private final List<String> openedAt = new ArrayList<>();
 
     private boolean anyForgotten;
@@ -60,7 +60,7 @@ final class OpenIterators {
         return openedAt.size();
     }
 
-    /** Looks at what is open while no record is at work, and warns if it becomes a lot. */
+    /** Checks for leaks and warns if there are many. Called while no record is being processed. */
     void lookBetweenTransactions(TaskId task) {
         anyForgotten |= !openedAt.isEmpty();
         if (openedAt.size() >= warnsFrom) {
@@ -75,7 +75,7 @@ final class OpenIterators {
         }
     }
 
-    /** Closes what is open, and says so. */
+    /** Closes leaked iterators and logs a warning. */
     void close(TaskId task) {
         if (openedAt.isEmpty()) {
             return;
@@ -90,7 +90,7 @@ final class OpenIterators {
         List.copyOf(open).forEach(MergedIterator::close);
     }
 
-    /** Returns the lines of the program that opened them, as far as they were noted. */
+    /** Returns the recorded call sites of the open iterators. */
     Set<String> places() {
         Set<String> places = new TreeSet<>(openedAt);
         places.remove(NOT_NOTED);

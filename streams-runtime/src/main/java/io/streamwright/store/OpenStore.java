@@ -11,15 +11,12 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * One store of a task, with all that belongs to it. Immutable; what it holds has owners of its own.
+ * The components of one open store of a task.
  *
- * @param definition what the task asks for
- * @param layout how it lies in bytes
- * @param keys how its keys lie beside those of the changelog
- * @param storage where its committed content lies
- * @param bytes its transactions, over the committed content
- * @param typed what processors use
- * @param checkpoints the evidence for its position
+ * @param keys converts between store keys and changelog keys
+ * @param storage holds the committed entries
+ * @param bytes the serialized entries, including uncommitted writes
+ * @param typed the store that processors use
  */
 record OpenStore(
         TaskStore definition,
@@ -39,7 +36,7 @@ record OpenStore(
         return Math.max(0, storage.position(name()).orElse(0));
     }
 
-    /** Writes the open transaction's changes to the changelog, if that is this store's to write. */
+    /** Freezes the open transaction's changes and appends them to the changelog, if this store writes one. */
     void writeChanges(ChangelogWriter writer) {
         Overlay changes = bytes.open();
         if (changes.isEmpty()) {
@@ -71,7 +68,7 @@ record OpenStore(
         }
     }
 
-    /** Returns what committing the sealed transaction changes; nothing if it changes nothing. */
+    /** Returns the storage updates that commit the sealed transaction; empty if nothing changes. */
     List<StoreUpdate> update(Map<TopicPartition, Long> nextOffsets, TaskStoresOptions options) {
         Overlay changes = bytes.committing();
         if (changes == null) {
@@ -100,7 +97,7 @@ record OpenStore(
         return definition.changelog().map(nextOffsets::get).orElse(0L) > position();
     }
 
-    /** Returns whether a change is one that the changelog has. */
+    /** Returns whether any of the changes produces a changelog record. */
     private boolean isLogged(Overlay changes) {
         return changes.anyWrite(write -> keys.toChangelog(write, layout.valueLayout()) != null);
     }
@@ -117,7 +114,7 @@ record OpenStore(
         }
     }
 
-    /** Returns what restoring changelog records changes. */
+    /** Returns the storage updates that apply restored changelog records. */
     List<StoreUpdate> restoring(List<LogRecord> records, long nextOffset) {
         StoreUpdate unchanged = new StoreUpdate(name(), nextOffset, receiver -> {});
         return checkpoints.carry(bytes.restoring(keys.restoring(bytes, records, layout.valueLayout(), unchanged)));

@@ -16,24 +16,24 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one transaction wrote to one store: the last write of each key.
+ * Buffers one transaction's writes to one store, keeping the last write of each key.
  *
  * <p>Owner: the worker that owns the task.
  */
 public final class Overlay implements StoreUpdate.Changes {
-    /** About what the maps and the entry cost beside the bytes of key and value. */
+    /** Estimated heap overhead of an entry, excluding key and value. */
     private static final int BYTES_PER_WRITE = 160;
 
     private static final int MIN_BUCKETS = 16;
 
-    /** Begins and ends the ring of writes: its {@code next} is the oldest, its {@code previous} the latest. */
+    /** Sentinel of the circular list of writes: {@code next} is the oldest, {@code previous} the latest. */
     private final Write ring = new Write(Bytes.wrap(new byte[0]), 0);
 
     /** A hash table whose chains run through the writes themselves. */
     private @Nullable Write[] buckets;
 
     private int size;
-    /** Built for the first range, kept up to date from then on. */
+    /** Sorted index, built on the first range scan and maintained from then on. */
     private @Nullable KeyOrder order;
     /** The writes by their ids in {@code order}. */
     private final List<Write> ordered = new ArrayList<>();
@@ -65,7 +65,7 @@ public final class Overlay implements StoreUpdate.Changes {
         return write;
     }
 
-    /** Makes this the last write of a key, and the latest of all. */
+    /** Replaces the key's write and moves it to the end of the write order. */
     void put(Bytes key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
         int hash = KeyBytes.hash(key.get());
         Write write = find(key.get(), hash);
@@ -117,7 +117,7 @@ public final class Overlay implements StoreUpdate.Changes {
         return size;
     }
 
-    /** Returns about how much memory it takes. */
+    /** Returns the estimated heap usage. */
     long bytes() {
         return bytes;
     }
@@ -128,14 +128,13 @@ public final class Overlay implements StoreUpdate.Changes {
         return ring.previous == ring ? null : ring.previous;
     }
 
-    /** Hands over the writes, in the order of the last write of each key. */
+    /** Visits the last write of each key, oldest first. */
     void forEachWrite(Consumer<? super Write> action) {
         for (Write write = ring.next; write != ring; write = write.next) {
             action.accept(write);
         }
     }
 
-    /** Returns whether there is a write that matches. */
     boolean anyWrite(Predicate<? super Write> matches) {
         for (Write write = ring.next; write != ring; write = write.next) {
             if (matches.test(write)) {
@@ -152,7 +151,7 @@ public final class Overlay implements StoreUpdate.Changes {
         }
     }
 
-    /** Returns the first write in a range, or the last; null if there is none. Costs nothing that depends on the range. */
+    /** Returns the first write of a range in iteration order, or null. Does not scan the whole range. */
     @Nullable
     Change nearest(KeyRange range, boolean forward) {
         List<Change> first = slice(range, forward, 1);
@@ -164,7 +163,7 @@ public final class Overlay implements StoreUpdate.Changes {
         return Optional.ofNullable(nearest(range, true)).map(Change::key);
     }
 
-    /** Returns the writes in a range as they are now, in the order of iteration. Costs in proportion to the range. */
+    /** Returns a copy of the writes in a range, in iteration order. Linear in the size of the range. */
     List<Change> slice(KeyRange range, boolean forward) {
         return slice(range, forward, Integer.MAX_VALUE);
     }
@@ -196,12 +195,7 @@ public final class Overlay implements StoreUpdate.Changes {
         index.insert(write.key.get(), ordered.size() - 1);
     }
 
-    /**
-     * A changed key. Immutable.
-     *
-     * @param key serialized key
-     * @param value serialized value; null if the key was deleted
-     */
+    /** A serialized key and its new value, which is null for a deletion. */
     public record Change(Bytes key, byte @Nullable [] value) {}
 
     /** The last write of one key. Owner: the overlay. */
@@ -230,12 +224,12 @@ public final class Overlay implements StoreUpdate.Changes {
             return value;
         }
 
-        /** Returns the time of the record that was processed when it was written. */
+        /** Returns the timestamp of the record whose processing caused the write. */
         public long timestamp() {
             return timestamp;
         }
 
-        /** Returns the headers that the changelog record of a deletion has. */
+        /** Returns the headers for the changelog tombstone, if this is a deletion. */
         public Header[] headersOfDeletion() {
             return headersOfDeletion;
         }

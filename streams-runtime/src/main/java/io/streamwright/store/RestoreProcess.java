@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Brings the stores of an active task to the end of their changelogs. It must start after the task has fenced the
- * previous owner, so that nothing is committed behind that end.
+ * Restores the stores of an active task to the end of their changelogs. It must start after the task has fenced the
+ * previous owner, so that nothing can be committed past that end.
  *
  * <p>Owner: the worker that owns the task.
  */
@@ -29,7 +29,7 @@ public final class RestoreProcess implements AutoCloseable {
                 stores.options().clock());
     }
 
-    /** Opens a reader for stores that have no open transaction. The first step asks the log what they miss. */
+    /** Opens a reader for stores that have no open transaction. The first step looks up the end offsets. */
     public static RestoreProcess start(LogClient log, TaskStores stores, RestoreProgress progress) {
         RestoreProcess process = new RestoreProcess(log, stores, progress);
         try {

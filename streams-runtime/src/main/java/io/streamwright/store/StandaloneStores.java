@@ -41,14 +41,12 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes stores outside of a task, as a program's own tests do: opened by {@code init}, committed by {@code commit} and {@code
- * close}.
- *
- * <p>Thread-safe: holds nothing.
+ * Creates stores for use outside a task, as in users' unit tests. They are opened by {@code init} and committed by
+ * {@code commit} and {@code close}.
  */
 public final class StandaloneStores implements StoreProvider {
 
-    /** Only changelog records are dated, and there are none. */
+    /** Only changelog records need a timestamp, and these stores have no changelog. */
     private static final long UNKNOWN_TIMESTAMP = -1;
 
     /** For {@link java.util.ServiceLoader}. */

@@ -44,7 +44,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the stores of a task together from what is asked of them.
+ * Builds the stores of a task from their definitions.
  *
  * <p>Owner: the worker that owns the task.
  */
@@ -67,11 +67,9 @@ final class StoreAssembly {
     /**
      * Opens all storages and stores.
      *
-     * @param options what is asked for
-     * @param owner who may use the stores
-     * @param storages takes each storage as soon as it is open, so that the caller can close it whatever happens next
-     * @param stores takes each store by name
-     * @param view takes each store, for other threads to ask
+     * @param storages receives each storage as soon as it is open, so that the caller can close it after a failure
+     * @param stores receives the stores by name
+     * @param view receives the stores, for queries from other threads
      */
     static void assemble(
             TaskStoresOptions options,
@@ -205,11 +203,9 @@ final class StoreAssembly {
     }
 
     /**
-     * Makes a store like another, for who reads what is committed there.
+     * Creates a store of the same type as {@code store} that reads from {@code bytes}.
      *
-     * @param store the other
-     * @param bytes the entries that it shows
-     * @param reader default serdes come from it
+     * @param reader provides the default serdes
      */
     static StateStore likewise(OpenStore store, StoreBytes bytes, StateStoreContext reader) {
         TypedStore<?, ?> other = store.typed().again();

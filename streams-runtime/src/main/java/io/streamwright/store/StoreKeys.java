@@ -10,50 +10,42 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** How the keys of a store lie in bytes beside how its changelog has them. */
+/** Converts between store keys and changelog keys. */
 public interface StoreKeys {
 
-    /** Keys as they are. */
+    /** Uses the same keys in store and changelog. */
     StoreKeys PLAIN = new Plain();
 
-    /** Returns what the changelog has of a write; null if it is none of the changelog's. */
+    /** Returns the changelog record for a write, or null if the write is not logged. */
     @Nullable
     Logged toChangelog(Overlay.Write write, ValueLayout values);
 
-    /**
-     * Returns the headers of a changelog record.
-     *
-     * @param store with the open transaction
-     * @param write what the record is about
-     * @param values how values lie
-     */
+    /** Returns the changelog headers for a write of the store's open transaction. */
     default Header[] headers(TransactionalStore store, Overlay.Write write, ValueLayout values) {
         return values.headers(write.value(), write.headersOfDeletion());
     }
 
-    /** Returns what committing the sealed transaction leaves behind; empty if nothing. */
+    /** Returns the key range that expires when the sealed transaction commits, if any. */
     Optional<KeyRange> leftBehind(TransactionalStore store);
 
     /**
-     * Returns what changelog records change; records without a key say nothing about a store.
+     * Converts changelog records to a store update, ignoring records without a key.
      *
-     * @param store as it is before
-     * @param records of the changelog, in order
-     * @param values how values lie
+     * @param store the store before the update
+     * @param records changelog records in offset order
      * @param update the store's name and next position, without changes
      */
     StoreUpdate restoring(TransactionalStore store, List<LogRecord> records, ValueLayout values, StoreUpdate update);
 
     /**
-     * A changelog record. Immutable.
+     * A serialized changelog record.
      *
-     * @param key serialized key
-     * @param value serialized value; null if the key was deleted
+     * @param value null for a tombstone
      * @param timestamp ms since the epoch
      */
     record Logged(byte[] key, byte @Nullable [] value, long timestamp) {
 
-        /** Of a value as its layout has it. */
+        /** Creates a record from the value and timestamp of a write. */
         public static Logged of(byte[] key, Overlay.Write write, ValueLayout values) {
             byte[] stored = write.value();
             return new Logged(
@@ -61,7 +53,7 @@ public interface StoreKeys {
         }
     }
 
-    /** Keys as they are. Thread-safe: holds nothing. */
+    /** Uses the same keys in store and changelog. */
     final class Plain implements StoreKeys {
         private Plain() {}
 

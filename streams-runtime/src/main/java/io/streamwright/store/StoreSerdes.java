@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreSerdes<K, V> {
     private final String store;
-    /** What serdes are told as the topic: the changelog, as a schema registry knows it. */
+    /** The topic passed to serdes: the changelog, from which a schema registry derives its subject. */
     private final String topic;
 
     private final ValueLayout layout;
@@ -49,7 +49,7 @@ public final class StoreSerdes<K, V> {
      * @throws ConfigException if it was given none and there is no default
      */
     @SuppressWarnings(
-            "unchecked") // The defaults have the types of the program's keys and values, or fail with a clear message.
+            "unchecked") // Default serdes of the wrong type fail with a clear message when used.
     public static <K, V> StoreSerdes<K, V> of(StoreSpec<?> spec, String topic, StateStoreContext context) {
         String store = spec.name();
         Part<K> keys = Part.of(
@@ -63,12 +63,12 @@ public final class StoreSerdes<K, V> {
         return layout;
     }
 
-    /** Returns the bytes of a key. */
+    /** Serializes a key. */
     public Bytes key(K key) {
         return key(key, null);
     }
 
-    /** Returns the bytes of a key whose serializer reads or adds headers; null for none. */
+    /** Serializes a key. The serializer may read or add to the headers, if they are not null. */
     Bytes key(K key, @Nullable Headers headers) {
         byte[] bytes = keys.serialize(store, topic, headers, Objects.requireNonNull(key, "key cannot be null"));
         if (bytes == null) {
@@ -78,12 +78,12 @@ public final class StoreSerdes<K, V> {
         return Bytes.wrap(bytes.clone());
     }
 
-    /** Returns the bytes of a prefix of keys. */
+    /** Serializes a key prefix. */
     <P> Bytes prefix(P prefix, Serializer<P> serializer) {
         return Bytes.wrap(serializer.serialize(topic, prefix).clone());
     }
 
-    /** Returns the bytes of a value; null if the serializer makes nothing of it, which deletes the key. */
+    /** Serializes a value. Returns null if the serializer does, which deletes the key. */
     public byte @Nullable [] value(V value) {
         byte[] bytes = values.serialize(store, topic, null, value);
         return bytes == null ? null : bytes.clone();
@@ -98,9 +98,9 @@ public final class StoreSerdes<K, V> {
     }
 
     /**
-     * Returns the key of bytes.
+     * Deserializes a key.
      *
-     * @throws StreamsException if the deserializer makes nothing of them
+     * @throws StreamsException if the deserializer fails or returns null
      */
     public K readKey(Bytes key) {
         return readKey(key, null, LogRecord.NO_HEADERS);
@@ -118,7 +118,7 @@ public final class StoreSerdes<K, V> {
         return read;
     }
 
-    /** Returns the value of bytes; null if the deserializer makes nothing of them. */
+    /** Deserializes a value. Returns null if the deserializer does. */
     public @Nullable V readValue(byte[] value) {
         return values.deserialize(store, topic, null, value.clone());
     }
@@ -138,11 +138,10 @@ public final class StoreSerdes<K, V> {
     }
 
     /**
-     * Keys or values. Owner: the serdes around it.
+     * The key serde or the value serde.
      *
-     * @param what key or value, for messages
-     * @param serde turns them into bytes and back
-     * @param isDefault whether it comes from the configuration
+     * @param what "key" or "value", for messages
+     * @param isDefault whether the serde comes from the configuration
      */
     private record Part<T>(String what, Serde<T> serde, boolean isDefault) {
 
@@ -171,7 +170,7 @@ public final class StoreSerdes<K, V> {
             }
         }
 
-        /** Completes a serde of the DSL around one of keys. */
+        /** Supplies the default key serde to a DSL serde that wraps one. */
         private static void useDefaults(Serde<?> given, Supplier<? extends Serde<?>> defaultKeys) {
             for (Object side : List.of(given.serializer(), given.deserializer())) {
                 if (side instanceof DefaultSerdesAware aware) {

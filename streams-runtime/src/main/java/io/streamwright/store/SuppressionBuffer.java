@@ -21,20 +21,17 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of a suppression as its operator sees it.
+ * The store in which {@code suppress()} buffers updates.
  *
- * <p>The updates are entries of the store, by key. Their order is kept beside it and follows it: entry by entry where a transaction is
- * taken back, and anew after a restore.
+ * <p>Updates are stored by key. An in-memory index orders them by time; it is corrected entry by entry on rollback and
+ * rebuilt after a restore.
  *
  * <p>Owner: the worker that owns the task.
- *
- * @param <K> the keys
- * @param <V> the values
  */
 final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         implements TimeOrderedBuffer<K, V>, TransactionalStore.Follower {
     private final BufferStoreSpec<K, V> spec;
-    /** Null until it is asked for. */
+    /** Built lazily. */
     private @Nullable TimeOrder order;
 
     SuppressionBuffer(BufferStoreSpec<K, V> spec) {
@@ -208,13 +205,13 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         return false;
     }
 
-    /** Where an update came from. Immutable. */
+    /** The input record that caused an update. */
     private record Origin(String topic, int partition, long offset) implements RecordMetadata {}
 
     /**
-     * Keys of updates, and stream time beside them. Immutable.
+     * Converts buffered updates and stream time to and from changelog records.
      *
-     * @param store its name, for messages
+     * @param store the store's name, for messages
      */
     record Keys(String store) implements StoreKeys {
 

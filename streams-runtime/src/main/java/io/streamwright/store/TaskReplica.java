@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
-/** A logged store of an active or standby task, as a follower sees it. */
+/** Adapts a logged store of an active or standby task to the changelog follower. */
 public final class TaskReplica implements Replica {
     private final TaskStores stores;
     private final OpenStore store;
@@ -70,7 +70,7 @@ public final class TaskReplica implements Replica {
         stores.restore(name(), fetched.records(), fetched.nextOffset());
     }
 
-    /** Keeps a store that may be the last copy of committed changes. */
+    /** Clears the store, or throws if it may hold the last copy of committed changes. */
     @Override
     public void clear(Divergence divergence) {
         if (divergence.kind() == Divergence.Kind.TRUNCATED) {

@@ -5,12 +5,11 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A store that a task is to have. Immutable.
+ * The definition of one store of a task.
  *
- * @param builder says what the store is like
- * @param changelog partition that it is restored from; empty if logging is off
- * @param writesChangelog whether its changes go to the changelog; false if that is a source topic of the task, which holds them
- *     already
+ * @param changelog the partition that the store is restored from; empty if logging is disabled
+ * @param writesChangelog whether changes are written to the changelog; false if it is a source topic of the task, which
+ *     already holds them
  */
 public record TaskStore(StoreBuilder<?> builder, Optional<TopicPartition> changelog, boolean writesChangelog) {
     public TaskStore {

@@ -31,20 +31,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All stores of one task and their open transaction.
+ * The stores of one task, which commit and roll back together.
  *
- * <p>What a transaction writes stays in overlays in memory until its commit is decided. A store's committed content therefore
- * always equals some committed position of its changelog, and dropping a transaction costs nothing that depends on the size of
- * the state.
+ * <p>A transaction's writes stay in in-memory overlays until it commits. A store's committed content therefore always
+ * matches a committed changelog offset, and the cost of a rollback is independent of the state size.
  *
- * <p>Order of calls for a transaction: writes to the stores, {@link #writeChanges}, {@link #seal}, and once the log has
- * committed {@link #commit}; at any point {@link #rollback}. Between {@code seal} and {@code commit} the next transaction may
- * write already.
+ * <p>For each transaction, write to the stores, then call {@link #writeChanges}, {@link #seal} and, once the log has
+ * committed, {@link #commit}. {@link #rollback} is allowed at any point. The next transaction may start writing after
+ * {@code seal}.
  *
  * <p>Owner: the worker that owns the task.
  */
 public final class TaskStores implements AutoCloseable {
-    /** Name of the file that is locked in the directory of a task at work. */
+    /** Name of the lock file in a task's directory. */
     public static final String LOCK_FILE = ".lock";
 
     private static final Logger LOG = LoggerFactory.getLogger(TaskStores.class);
@@ -56,7 +55,7 @@ public final class TaskStores implements AutoCloseable {
     private final List<SuppressionBuffer<?, ?>> buffers = new ArrayList<>();
     private final Map<String, RestoreThrough> restoredThrough = new HashMap<>();
     private final TaskView view;
-    /** Whether there is a transaction between {@link #seal} and its decision. */
+    /** Whether a sealed transaction awaits commit or rollback. */
     private boolean sealed;
 
     private long sealedAtMs;
@@ -69,17 +68,17 @@ public final class TaskStores implements AutoCloseable {
     }
 
     /**
-     * Opens the stores; what the directory holds of them is kept, whatever ended the last run.
+     * Opens the stores, keeping their local state even after an unclean shutdown.
      *
-     * @throws io.streamwright.errors.LockException if somebody else has the directory open
-     * @throws StoreInvariantException if the directory holds what the task cannot have committed
-     * @throws org.apache.kafka.common.config.ConfigException if a store cannot be made as it is asked for
+     * @throws io.streamwright.errors.LockException if the directory is in use
+     * @throws StoreInvariantException if the directory holds state that the task cannot have committed
+     * @throws org.apache.kafka.common.config.ConfigException if a store definition is invalid or unsupported
      */
     public static TaskStores open(TaskStoresOptions options) {
         return open(options, new Owner("state of task " + options.taskId()));
     }
 
-    /** The same for stores of nobody's task, which are passed between threads by whoever holds them. */
+    /** Opens standalone stores, which are not confined to one thread. */
     static TaskStores openAlone(TaskStoresOptions options) {
         return open(options, Owner.ofWhoeverHolds("stores beside task " + options.taskId()));
     }
@@ -125,11 +124,10 @@ public final class TaskStores implements AutoCloseable {
     }
 
     /**
-     * Returns a store for one other loop of the application, the first thread that uses it: it shows what is committed when it is looked
-     * at, and refuses writes. May be called by any thread.
+     * Returns a read-only view of a store's latest committed state. Any thread may call this method; the view is
+     * confined to the first thread that uses it.
      *
-     * @param name the store
-     * @param reader default serdes come from it, as serdes need not bear two threads
+     * @param reader provides separate default serdes, since serdes need not be thread-safe
      * @throws InvalidStateStoreException if there is no store of that name
      */
     public StateStore readOnly(String name, StateStoreContext reader) {
@@ -139,9 +137,9 @@ public final class TaskStores implements AutoCloseable {
     }
 
     /**
-     * Returns what waits in the stores for event time; empty if nothing does.
+     * Summarizes the suppressed updates that wait for event time to advance; empty if there are none.
      *
-     * @param slowestInput says which input partition of the task is the farthest behind
+     * @param slowestInput supplies the task's input partition that is furthest behind
      */
     public Optional<WaitingWindows> waiting(Supplier<TopicPartition> slowestInput) {
         int count = 0;
@@ -178,11 +176,10 @@ public final class TaskStores implements AutoCloseable {
     }
 
     /**
-     * Puts changelog records into the committed store, together with the position that it then has.
+     * Applies changelog records to the committed store and advances its position atomically.
      *
-     * @param store the store
-     * @param records committed records of its changelog, in order
-     * @param nextOffset the position behind them
+     * @param records committed changelog records in offset order
+     * @param nextOffset the store's new position
      */
     public void restore(String store, List<LogRecord> records, long nextOffset) {
         owner.check();
@@ -220,20 +217,20 @@ public final class TaskStores implements AutoCloseable {
         }
     }
 
-    /** Has a store restored by what takes the records of its changelog and writes to the store, not by the records as they are. */
+    /** Registers a callback that restores a store by processing its changelog records instead of copying them. */
     public void restoreThrough(String store, RestoreThrough through) {
         owner.check();
         restoredThrough.put(named(store).name(), through);
     }
 
-    /** Writes to a store what the records of its changelog are to leave there. Owner: as the stores. */
+    /** Restores a store by processing changelog records. Called on the thread that owns the stores. */
     @FunctionalInterface
     public interface RestoreThrough {
-        /** Takes records that come next. */
+        /** Processes the next batch. */
         void take(FetchedRecords fetched);
     }
 
-    /** Empties a store that is to be restored from the start, as its position is no longer on the log or is not known. */
+    /** Clears a store for a full restore, when its position is unknown or no longer in the changelog. */
     public void reset(String store) {
         owner.check();
         OpenStore emptied = named(store);
@@ -242,7 +239,7 @@ public final class TaskStores implements AutoCloseable {
         emptied.bytes().afterRestore();
     }
 
-    /** Returns the evidence for a store's position; empty for a new store. */
+    /** Returns a store's checkpoint; empty for a new store. */
     public Optional<Checkpoint> checkpoint(String store) {
         return named(store).checkpoints().current();
     }
@@ -303,7 +300,7 @@ public final class TaskStores implements AutoCloseable {
         return false;
     }
 
-    /** Returns how many iterators are open, of processors and of queries. */
+    /** Returns the number of iterators that processors and queries have open. */
     public int openIterators() {
         int open = view.openIterators();
         for (OpenStore store : stores.values()) {
@@ -312,7 +309,7 @@ public final class TaskStores implements AutoCloseable {
         return open;
     }
 
-    /** Returns about how much memory is taken by what was written and is not committed. */
+    /** Returns the estimated heap usage of uncommitted writes. */
     public long uncommittedBytes() {
         long bytes = 0;
         for (OpenStore store : stores.values()) {
@@ -333,9 +330,10 @@ public final class TaskStores implements AutoCloseable {
     }
 
     /**
-     * Makes the open transaction the committing one and opens the next.
+     * Marks the open transaction as committing and opens the next one.
      *
-     * @throws IllegalStateException if the one before is not decided yet, or {@link #writeChanges} was not called
+     * @throws IllegalStateException if the previous transaction is still committing, or {@link #writeChanges} was not
+     *     called
      */
     public void seal() {
         owner.check();
@@ -351,23 +349,22 @@ public final class TaskStores implements AutoCloseable {
     }
 
     /**
-     * Makes the committing transaction's changes the committed content, together with the positions that the stores then have:
-     * all persistent stores of the task in one step.
+     * Applies the sealed transaction's changes and advances the stores' positions, atomically across the task's
+     * persistent stores.
      *
-     * @param nextOffsets the offset behind the transaction's last record, by partition; partitions that are no changelog of the
-     *     task are ignored
+     * @param nextOffsets the offset after the transaction's last record, by partition; partitions other than the task's
+     *     changelogs are ignored
      * @throws IllegalStateException if no transaction is sealed
-     * @throws StoreInvariantException if a position would go back
+     * @throws StoreInvariantException if a position would decrease
      */
     public void commit(Map<TopicPartition, Long> nextOffsets) {
         commit(Map.of(), nextOffsets);
     }
 
     /**
-     * The same for a task whose answers to queries say what they have seen.
+     * Like {@link #commit(Map)}, and also updates the position reported in query results.
      *
-     * @param consumed by input partition of the task, the offset before which everything is committed
-     * @param nextOffsets as above
+     * @param consumed the committed offset of each input partition
      */
     public void commit(Map<TopicPartition, Long> consumed, Map<TopicPartition, Long> nextOffsets) {
         // An empty transaction never reaches the log, so it does not show that the task still owns its changelogs.
@@ -379,7 +376,7 @@ public final class TaskStores implements AutoCloseable {
         if (!sealed) {
             throw new IllegalStateException("task " + options.taskId() + " has no sealed transaction to commit");
         }
-        // All that can be refused is refused before anything is written.
+        // Validate all updates before writing any.
         Map<CommittedStorage, List<StoreUpdate>> updates = new LinkedHashMap<>();
         for (OpenStore store : stores.values()) {
             List<StoreUpdate> changed = store.update(nextOffsets, options);
@@ -399,7 +396,7 @@ public final class TaskStores implements AutoCloseable {
         stores.values().forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));
     }
 
-    /** Drops what the open and the committing transaction wrote. Costs nothing that depends on the size of the state. */
+    /** Discards the writes of the open and committing transactions, at a cost independent of the state size. */
     public void rollback() {
         owner.check();
         stores.values().forEach(store -> store.bytes().rollback());
@@ -411,7 +408,7 @@ public final class TaskStores implements AutoCloseable {
         owner.release();
     }
 
-    /** Makes what is committed durable and closes the stores. What is not committed is dropped, never written. */
+    /** Flushes committed state and closes the stores. Uncommitted writes are discarded. */
     @Override
     public void close() {
         if (closed) {
@@ -458,7 +455,6 @@ public final class TaskStores implements AutoCloseable {
         return options;
     }
 
-    /** Returns the bytes of a store. */
     TransactionalStore bytes(String store) {
         return named(store).bytes();
     }

@@ -9,16 +9,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What the stores of a task are opened with. Immutable.
+ * Options for opening the stores of a task.
  *
- * @param taskId the task
- * @param directory the task's own directory; made if a store needs it
- * @param stores the stores
- * @param current what is known of the record in work; asked at each write
- * @param context what stores may know of their task; default serdes come from it
- * @param memoryMaxBytes the process's budget for committed state on the heap; 0 writes this task's commits straight to disk
- * @param flushLimits when committed state goes to disk
- * @param clock dates checkpoints and flushes
+ * @param directory the task directory; created if a store needs it
+ * @param current the record being processed; read on each write
+ * @param context passed to the stores; provides the default serdes
+ * @param memoryMaxBytes the process's budget for committed state on the heap; 0 writes this task's commits straight to
+ *     disk
+ * @param flushLimits when committed state is flushed to disk
+ * @param clock the time source for checkpoints and flushes
  */
 public record TaskStoresOptions(
         TaskId taskId,
@@ -38,7 +37,7 @@ public record TaskStoresOptions(
         }
     }
 
-    /** The same with {@link FlushLimits#DEFAULT} and the system clock. */
+    /** Uses {@link FlushLimits#DEFAULT} and the system clock. */
     public TaskStoresOptions(
             TaskId taskId,
             Path directory,

@@ -21,19 +21,18 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store of values with timestamps that also finds its rows in the order of time, by an index beside it.
+ * A timestamped store with a secondary index on the timestamps.
  *
- * <p>The index is a store of its own, without values and without a changelog: for each row there is one entry. It is written together with
- * the rows, by the open transaction, by a commit and by a restore, and has the position of the rows: so it is what follows from them,
- * whatever ended the last run. If its position is another one, or a store without a changelog has none to compare, then the program
- * may have run without the index, and it is made anew from the rows.
+ * <p>The index is a separate, unlogged store with one empty entry per row. Transactions, commits and restores write it
+ * together with the rows and at the same position, so it stays consistent across crashes. If the positions differ on
+ * opening, or the store is unlogged and has none, the application may have run without the index, which is then
+ * rebuilt.
  *
  * <p>Owner: the worker that owns the task.
  */
 final class TimedRows extends TransactionalStore {
     private static final byte[] NOTHING = {};
     private static final int REBUILD_BATCH = 10_000;
-    /** Before all times. */
     private static final long UNKNOWN = Long.MIN_VALUE;
 
     private final String name;
@@ -41,7 +40,7 @@ final class TimedRows extends TransactionalStore {
     private final ValueLayout values;
     private final CommittedStorage storage;
     private final TransactionalStore times;
-    /** No row is older; {@link #UNKNOWN} if that has to be looked up. */
+    /** A lower bound for the rows' timestamps, or {@link #UNKNOWN}. */
     private long earliestMs = UNKNOWN;
 
     private TimedRows(
@@ -60,14 +59,10 @@ final class TimedRows extends TransactionalStore {
     }
 
     /**
-     * Opens the store, and its index beside it.
+     * Opens the store and its index, rebuilding the index if necessary.
      *
-     * @param name of the store
-     * @param values how they lie: with their timestamps
-     * @param owner who may use it
-     * @param storage where both lie
-     * @param current date of the record in work
-     * @param consumed what the task has committed of its inputs
+     * @param values a layout with timestamps
+     * @param consumed supplies the task's committed input offsets
      */
     static TimedRows open(
             String name,
@@ -97,7 +92,7 @@ final class TimedRows extends TransactionalStore {
                 write(entries, StoreUpdate.NO_POSITION);
             }
         }
-        write(List.of(), position); // complete only now
+        write(List.of(), position); // the position marks the index as complete
     }
 
     private void write(List<Bytes> entries, long position) {
@@ -119,13 +114,13 @@ final class TimedRows extends TransactionalStore {
         }
     }
 
-    /** Returns the keys of the first rows whose time is not after a given one, in the order of time. */
+    /** Returns up to {@code maxKeys} keys with timestamps at or before {@code timeMs}, oldest first. */
     List<Bytes> keysNotAfter(long timeMs, int maxKeys) {
         if (earliestMs > timeMs) {
             return List.of();
         }
         List<Bytes> keys = new ArrayList<>();
-        // What was deleted before the earliest is not walked over again.
+        // Starting at earliestMs avoids scanning older tombstones again.
         try (MergedIterator entries = times.iterate(RowTime.between(earliestMs, timeMs), true)) {
             if (entries.isValid()) {
                 earliestMs = RowTime.timeOf(entries.key());

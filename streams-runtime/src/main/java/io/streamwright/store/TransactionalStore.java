@@ -27,7 +27,8 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One store of a task, in bytes: what the open transaction wrote, over what the committing one wrote, over what is committed.
+ * A byte store with transactional writes. Reads check the open transaction, then the committing transaction, then the
+ * committed entries.
  *
  * <p>Owner: the worker that owns the task.
  */
@@ -41,25 +42,24 @@ public class TransactionalStore implements StoreBytes {
     private final OpenIterators iterators;
     private final Prefetcher prefetcher;
     private Overlay open = new Overlay();
-    /** What was written by a transaction whose commit is not decided; null if there is none. */
+    /** The writes of the transaction whose commit is in flight, or null. */
     private @Nullable Overlay committing;
 
     private @Nullable Follower follower;
     private long generation;
     private boolean closed;
 
-    /** What is derived from a store's content, and so has to follow where it goes back. Owner: as the store. */
+    /** Keeps data derived from a store consistent across rollbacks and restores. Called on the store's thread. */
     interface Follower {
         /**
-         * A transaction is taken back.
+         * Called for each key whose write is rolled back.
          *
-         * @param key a key that it wrote
-         * @param dropped the value until now; null if there was none
-         * @param kept the value from now on; null if there is none
+         * @param dropped the uncommitted value; null for a deletion
+         * @param kept the committed value; null if there is none
          */
         void takenBack(Bytes key, byte @Nullable [] dropped, byte @Nullable [] kept);
 
-        /** The committed content was changed from elsewhere. */
+        /** Called after a restore or reset has changed the committed entries. */
         void restored();
     }
 
@@ -95,12 +95,12 @@ public class TransactionalStore implements StoreBytes {
         return committedValue(key);
     }
 
-    /** Has something told where the content goes back. */
+    /** Sets the listener for rollbacks and restores. */
     void follow(Follower derived) {
         follower = derived;
     }
 
-    /** Returns the committed value of a key, whatever the transactions wrote; null if there is none. */
+    /** Returns the committed value of a key, ignoring uncommitted writes; null if there is none. */
     public byte @Nullable [] committedValue(Bytes key) {
         return committed.get(key);
     }
@@ -150,7 +150,7 @@ public class TransactionalStore implements StoreBytes {
         return new RecordHeaders(current.headers());
     }
 
-    /** Opens an iterator that sees the store as it is now, whatever is written or committed later. */
+    /** Opens a snapshot iterator, which later writes and commits do not affect. */
     @Override
     public MergedIterator iterate(KeyRange range, boolean forward) {
         check();
@@ -179,7 +179,7 @@ public class TransactionalStore implements StoreBytes {
         return iterator;
     }
 
-    /** Costs nothing that depends on the range, but for entries that the transactions deleted. */
+    /** Finds the entry without scanning the range, except to skip uncommitted deletions. */
     @Override
     public @Nullable KeyValue<Bytes, byte[]> nearest(KeyRange range, boolean forward) {
         check();
@@ -207,7 +207,7 @@ public class TransactionalStore implements StoreBytes {
         }
     }
 
-    /** Returns the change that comes first; of the same key, the newer one. */
+    /** Returns the change that comes first in iteration order, or the newer one if the keys are equal. */
     private static @Nullable Change nearer(@Nullable Change newer, @Nullable Change older, boolean forward) {
         if (newer == null || older == null) {
             return newer == null ? older : newer;
@@ -216,7 +216,7 @@ public class TransactionalStore implements StoreBytes {
         return order == 0 || (order < 0) == forward ? newer : older;
     }
 
-    /** Returns how many entries there are; not exact if the committed ones can only be estimated. */
+    /** Returns the number of entries, which is exact only if the committed store's count is. */
     @Override
     public long approximateEntries() {
         check();
@@ -230,7 +230,7 @@ public class TransactionalStore implements StoreBytes {
         return Math.max(0, entries);
     }
 
-    /** Returns a key that none in a range is before, whether it is there or was deleted; empty if the range is. */
+    /** Returns a lower bound for the keys in the range, including deleted keys; empty if there are none. */
     Optional<Bytes> lowerBound(KeyRange range) {
         check();
         Optional<Bytes> first = open.first(range);
@@ -250,27 +250,27 @@ public class TransactionalStore implements StoreBytes {
         return one.get().compareTo(other.get()) <= 0 ? one : other;
     }
 
-    /** Returns the names under which it lies in its storage, in the order in which they are to be emptied. */
+    /** Returns the storage names of this store and its indexes, in the order in which to clear them. */
     List<String> parts() {
         return List.of(name);
     }
 
-    /** Returns all that is to be written with what the committing transaction wrote. */
+    /** Returns the updates to write for a commit, including those of any index. */
     List<StoreUpdate> committing(StoreUpdate update) {
         return List.of(update);
     }
 
-    /** Returns all that is to be written with what a restore brings. */
+    /** Returns the updates to write for a restored batch, including those of any index. */
     List<StoreUpdate> restoring(StoreUpdate update) {
         return List.of(update);
     }
 
-    /** Returns what the open transaction wrote. */
+    /** Returns the open transaction's writes. */
     Overlay open() {
         return open;
     }
 
-    /** Returns what the committing transaction wrote; null if there is none. */
+    /** Returns the committing transaction's writes, or null if no commit is in flight. */
     @Nullable
     Overlay committing() {
         return committing;
@@ -286,7 +286,7 @@ public class TransactionalStore implements StoreBytes {
         return open.bytes() + (committing == null ? 0 : committing.bytes());
     }
 
-    /** Returns what was written since the last commit, and forgets it: for a restore, which writes to the committed entries. */
+    /** Removes and returns the open transaction's writes, so that a restore can apply them to committed state. */
     public Overlay takeWrites() {
         Overlay written = open;
         open = new Overlay();
@@ -300,7 +300,7 @@ public class TransactionalStore implements StoreBytes {
         open = new Overlay(open.size());
     }
 
-    /** Lets open iterators keep what they see; called before the committed entries change. */
+    /** Preserves the snapshots of open iterators. Called before the committed entries change. */
     void beforeWrite() {
         if (!committed.hasSnapshotIterators()) {
             iterators.forEach(MergedIterator::detach);
@@ -322,7 +322,7 @@ public class TransactionalStore implements StoreBytes {
         }
     }
 
-    /** Drops what both transactions wrote. */
+    /** Discards the writes of the open and committing transactions. */
     void rollback() {
         Follower derived = follower;
         if (derived != null && !closed) {
@@ -345,7 +345,7 @@ public class TransactionalStore implements StoreBytes {
         return iterators;
     }
 
-    /** Closes the store and the iterators that were forgotten. */
+    /** Closes the store and any leaked iterators. */
     void close(TaskId task) {
         closed = true;
         iterators.close(task);
@@ -365,8 +365,8 @@ public class TransactionalStore implements StoreBytes {
     }
 
     /**
-     * A store that keeps a number of entries: the one that was used least recently is deleted for one too many, in the same
-     * transaction. Reading and writing a key uses it, walking over entries does not; reading as of the last commit neither.
+     * An LRU store. A write that exceeds the capacity deletes the least recently used entry in the same transaction.
+     * Gets and puts count as use; iteration and reads of committed state do not.
      *
      * <p>Owner: the worker that owns the task.
      */
@@ -407,7 +407,7 @@ public class TransactionalStore implements StoreBytes {
             });
         }
 
-        /** What is too much is left out without a deletion in the changelog, as it only can be if the bound was higher before. */
+        /** Evicts excess entries without writing tombstones. There is an excess only if the capacity was lowered. */
         @Override
         List<StoreUpdate> restoring(StoreUpdate update) {
             Map<Bytes, byte @Nullable []> changes = new LinkedHashMap<>();

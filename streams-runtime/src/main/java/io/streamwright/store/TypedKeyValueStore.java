@@ -26,15 +26,14 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key-value store as processors see it: serdes around a {@link TransactionalStore}.
+ * The key-value store that processors use: a {@link TransactionalStore} with serdes.
  *
  * <p>The subclasses only bind a public store interface to its {@link ValueShape}.
  *
  * <p>Owner: the worker that owns the task.
  *
- * @param <K> the keys
- * @param <V> the values without timestamps
- * @param <S> the values that the program puts and gets
+ * @param <V> the value type without timestamp or headers
+ * @param <S> the value type of the public store interface
  */
 abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements KeyValueStore<K, S>, TableStore<K, V> {
     private final KeyValueStoreSpec<K, V> spec;
@@ -46,7 +45,6 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         this.shape = shape;
     }
 
-    /** Returns a store of the kind that is asked for. */
     static <K, V> TypedKeyValueStore<K, V, ?> of(KeyValueStoreSpec<K, V> spec) {
         return switch (spec.format()) {
             case PLAIN -> new Plain<>(spec);
@@ -169,7 +167,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         return SuppliedStorage.isPersistent(spec);
     }
 
-    /** Walks over entries. Owner: as the store. */
+    /** Deserializes entries. Confined to the store's thread. */
     private final class TypedIterator implements KeyValueIterator<K, S> {
         private final StoreIterator entries;
         private final StoreSerdes<K, V> serdes;
@@ -189,7 +187,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         }
 
         @Override
-        @SuppressWarnings("NullAway") // A value that the deserializer makes nothing of is null here, as it is in get.
+        @SuppressWarnings("NullAway") // As in get, the value is null if the deserializer returns null.
         public KeyValue<K, S> next() {
             K key = peekNextKey();
             S value = serdes.read(entries.value(), shape);
@@ -212,14 +210,13 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         }
     }
 
-    /** Keeps values as they are. */
     static final class Plain<K, V> extends TypedKeyValueStore<K, V, V> {
         Plain(KeyValueStoreSpec<K, V> spec) {
             super(spec, new ValueShape.Bare<>());
         }
     }
 
-    /** Keeps values with timestamps, or shows those of a store with headers. */
+    /** A timestamped store, or a view of a store with headers that omits them. */
     static final class Timestamped<K, V> extends TypedKeyValueStore<K, V, ValueAndTimestamp<V>>
             implements TimestampedKeyValueStore<K, V>, RowsByTime<K> {
         Timestamped(KeyValueStoreSpec<K, V> spec) {

@@ -25,13 +25,12 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session store as processors see it.
+ * The session store that processors use.
  *
  * <p>Owner: the worker that owns the task.
  *
- * @param <K> the keys
- * @param <V> the values without headers
- * @param <S> the values that the program puts and fetches
+ * @param <V> the value type without headers
+ * @param <S> the value type of the public store interface
  */
 abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements SessionStore<K, S> {
     private final SessionStoreSpec<K, V> spec;
@@ -51,7 +50,6 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
                         + spec.supplier().getClass().getName() + ": take a supplier of session stores from Stores"));
     }
 
-    /** Returns a store of the kind that is asked for. */
     static <K, V> TypedSessionStore<K, V, ?> of(SessionStoreSpec<K, V> spec) {
         return spec.format() == DslStoreFormat.HEADERS ? new WithHeaders<>(spec) : new Plain<>(spec);
     }
@@ -61,7 +59,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         return of(spec);
     }
 
-    /** Returns the highest end of a session: a session ends with a record, and a deleted one is still known to have ended. */
+    /** Returns the highest session end written, including deleted sessions. A session end is a record timestamp. */
     @Override
     public long streamTimeMs() {
         return header(ground()).observedMs();
@@ -210,7 +208,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         return supplier.location() == StoreLocation.PERSISTENT;
     }
 
-    /** Keeps values as they are, or shows those of a store with headers. */
+    /** A plain store, or a view of a store with headers that omits them. */
     static final class Plain<K, V> extends TypedSessionStore<K, V, V> {
 
         Plain(SessionStoreSpec<K, V> spec) {

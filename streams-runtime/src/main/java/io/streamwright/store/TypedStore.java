@@ -20,16 +20,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store with serdes around its bytes: as processors see it, around a {@link TransactionalStore}, or as a query does, around one commit. A subclass says what kind of store it is.
+ * Base class for stores that apply serdes to a byte store: a {@link TransactionalStore} for processors, or a committed
+ * snapshot for queries.
  *
  * <p>Owner: the worker that owns the task.
  *
- * @param <K> the keys
- * @param <V> the values without timestamps
+ * @param <V> the value type without timestamp or headers
  */
 public abstract class TypedStore<K, V> implements StateStore {
     private final StoreSpec<?> spec;
-    /** What it stands on; null before it is opened and after it was closed. */
+    /** Null before opening and after closing. */
     private @Nullable Ground<K, V> ground;
     /** Null in a task, which opens, commits and closes its stores itself. */
     private @Nullable Standalone standalone;
@@ -38,7 +38,7 @@ public abstract class TypedStore<K, V> implements StateStore {
         this.spec = spec;
     }
 
-    /** Returns a store like this one that is not open. */
+    /** Returns a new, unopened store with the same specification. */
     protected abstract TypedStore<K, V> again();
 
     /** Makes the store usable outside of a task. */
@@ -52,7 +52,7 @@ public abstract class TypedStore<K, V> implements StateStore {
         opened(bytes);
     }
 
-    /** Returns what makes stores like this one, with its serdes, on other bytes; any thread may call it. */
+    /** Returns a thread-safe factory that wraps other byte stores in this store's type and serdes. */
     Function<StoreBytes, StateStore> likewise() {
         Ground<K, V> ours = ground();
         return bytes -> {
@@ -71,13 +71,13 @@ public abstract class TypedStore<K, V> implements StateStore {
         return other;
     }
 
-    /** The store was opened: the bytes can be read. */
+    /** Called once the store is open and can be read. */
     protected void opened(StoreBytes bytes) {}
 
     /**
-     * Returns what the store stands on.
+     * Returns the underlying byte store and the serdes.
      *
-     * @throws InvalidStateStoreException if it is not open
+     * @throws InvalidStateStoreException if the store is not open
      */
     protected Ground<K, V> ground() {
         Ground<K, V> current = ground;
@@ -93,7 +93,7 @@ public abstract class TypedStore<K, V> implements StateStore {
         return spec.name();
     }
 
-    /** Answers with what the store holds now; in a task that includes what its transaction wrote. */
+    /** Runs a query on the current content, which inside a task includes uncommitted writes. */
     @Override
     public <R> QueryResult<R> query(Query<R> query, PositionBound positionBound, QueryConfig config) {
         return StoreAnswers.answer(this, query, positionBound, config, standing());
@@ -110,7 +110,7 @@ public abstract class TypedStore<K, V> implements StateStore {
         return new StoreStanding(current.task, current.bytes.consumed());
     }
 
-    /** Opens the store by itself, unless it belongs to a task already. */
+    /** Opens a standalone store. Does nothing for a store of a task. */
     @Override
     public void init(StateStoreContext context, StateStore root) {
         if (ground == null && standalone != null) {
@@ -124,7 +124,7 @@ public abstract class TypedStore<K, V> implements StateStore {
         return current == null ? 0 : current.bytes.uncommittedBytes();
     }
 
-    /** Makes what was written the store's committed content if it stands alone; a task commits its stores itself. */
+    /** Commits the writes of a standalone store. Does nothing for a store of a task. */
     @Override
     public void commit(Map<TopicPartition, Long> changelogOffsets) {
         if (ground != null && standalone != null) {
@@ -132,7 +132,7 @@ public abstract class TypedStore<K, V> implements StateStore {
         }
     }
 
-    /** Closes a store that stands alone; that of a task is closed by its task. */
+    /** Commits and closes a standalone store. Does nothing for a store of a task. */
     @Override
     public void close() {
         if (ground != null && standalone != null) {

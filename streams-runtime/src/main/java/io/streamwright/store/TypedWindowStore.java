@@ -22,15 +22,14 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A window store as processors see it.
+ * The window store that processors use.
  *
  * <p>The subclasses only bind a public store interface to its {@link ValueShape}.
  *
  * <p>Owner: the worker that owns the task.
  *
- * @param <K> the keys
- * @param <V> the values without timestamps
- * @param <S> the values that the program puts and fetches
+ * @param <V> the value type without timestamp or headers
+ * @param <S> the value type of the public store interface
  */
 abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements WindowStore<K, S> {
     private final WindowStoreSpec<K, V> spec;
@@ -50,7 +49,6 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
                         + spec.supplier().getClass().getName() + ": take a supplier of window stores from Stores"));
     }
 
-    /** Returns a store of the kind that is asked for. */
     static <K, V> TypedWindowStore<K, V, ?> of(WindowStoreSpec<K, V> spec) {
         return switch (spec.format()) {
             case PLAIN -> new Plain<>(spec);
@@ -65,8 +63,8 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     }
 
     /**
-     * Returns the highest timestamp of a record that came into a window: values that have one do not start with the window. Values
-     * without a timestamp are records themselves, and start with their own.
+     * Returns the highest record timestamp written. A store without timestamps holds single records, whose window start
+     * is their timestamp, so it returns the highest window start.
      */
     @Override
     public long streamTimeMs() {
@@ -109,7 +107,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         }
     }
 
-    /** Takes a number for a value that is left aside, as Kafka Streams does: those behind it have the same keys in its changelogs. */
+    /** Uses up a sequence number for a dropped value, so that later changelog keys match those of Kafka Streams. */
     private void takeNumber(Ground<K, V> ground, WindowHeader header) {
         ground.bytes()
                 .put(
@@ -211,14 +209,13 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         return supplier.location() == StoreLocation.PERSISTENT;
     }
 
-    /** Keeps values as they are. */
     static final class Plain<K, V> extends TypedWindowStore<K, V, V> {
         Plain(WindowStoreSpec<K, V> spec) {
             super(spec, new ValueShape.Bare<>());
         }
     }
 
-    /** Keeps values with timestamps, or shows those of a store with headers. */
+    /** A timestamped store, or a view of a store with headers that omits them. */
     static final class Timestamped<K, V> extends TypedWindowStore<K, V, ValueAndTimestamp<V>>
             implements TimestampedWindowStore<K, V> {
 

@@ -32,12 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A store of windows as processors see it: what there is to windows of every kind. A subclass says which kind it is.
+ * Base class for window and session stores.
  *
  * <p>Owner: the worker that owns the task.
  *
- * @param <K> the keys
- * @param <V> the values without timestamps
+ * @param <V> the value type without timestamp or headers
  */
 abstract class TypedWindows<K, V> extends TypedStore<K, V>
         implements StreamTimeKeeper, ExpiringStore, WindowScanOrder<K>, TableStore<Windowed<K>, V> {
@@ -48,9 +47,9 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     private final Map<String, Long> retainedByHolder = new HashMap<>();
     private long retainedFromMs = WindowHeader.NOT_RETAINED;
 
-    /** Known when the store is open. */
+    /** Set when the store opens. */
     private @Nullable WindowLayout layout;
-    /** The header that was written last, and its bytes: it is read several times for each record. */
+    /** Caches the last header written, which is read several times per record. */
     private @Nullable WindowHeader writtenHeader;
 
     private byte @Nullable [] writtenHeaderBytes;
@@ -119,7 +118,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         return header == null ? layout().fresh() : header;
     }
 
-    /** Returns the bytes of a key that is looked for. */
+    /** Serializes a key for a lookup. */
     final byte[] keyBytes(Ground<K, V> ground, K key) {
         return ground.keyRow(key).keyBytes().get();
     }
@@ -129,10 +128,10 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     }
 
     /**
-     * Sets or deletes a window, unless it is left behind. Returns whether it was not.
+     * Writes or deletes a window. Returns false, and writes nothing, if the window has expired.
      *
-     * @param header as it is before
-     * @param windowKey as the changelog has it
+     * @param header the store's header before the write
+     * @param windowKey the key in changelog format
      */
     final boolean put(Ground<K, V> ground, WindowHeader header, byte[] windowKey, Row<K, V> row) {
         long timeMs = spec.form().timeOf(windowKey);
@@ -164,14 +163,14 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         return true;
     }
 
-    /** Returns the stored bytes of a window; null if there is none, or it is left behind. */
+    /** Returns the stored value of a window; null if it is absent or expired. */
     final byte @Nullable [] find(Ground<K, V> ground, byte[] windowKey) {
         return spec.form().timeOf(windowKey) < layout().firstLiveMs(header(ground))
                 ? null
                 : ground.bytes().get(layout().stored(windowKey));
     }
 
-    /** Returns the part of a range of times in which there can be windows. */
+    /** Narrows a time range to the part that can contain unexpired windows. */
     final Times times(Ground<K, V> ground, long fromMs, long toMs) {
         WindowHeader header = header(ground);
         return new Times(Math.max(fromMs, layout().firstLiveMs(header)), Math.min(toMs, header.observedMs()));
@@ -229,14 +228,14 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         return ground.serdes().readKey(Bytes.wrap(layout().keyOf(stored)), value, LogRecord.NO_HEADERS);
     }
 
-    /** Times of windows, both ends inside. Immutable. */
+    /** An inclusive range of window times. */
     record Times(long fromMs, long toMs) {
         boolean contain(long timeMs) {
             return fromMs <= timeMs && timeMs <= toMs;
         }
     }
 
-    /** Serialized keys, both ends inside; null leaves a side open. Immutable. */
+    /** An inclusive range of serialized keys; null means unbounded. */
     record Keys(byte @Nullable [] first, byte @Nullable [] last) {
         boolean contain(byte[] key) {
             return (first == null || Arrays.compareUnsigned(first, key) <= 0)

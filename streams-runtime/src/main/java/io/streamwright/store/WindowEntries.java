@@ -14,12 +14,11 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the entries of several ranges of a window store, one range after the other, leaving out what is not asked for.
+ * Iterates over several key ranges of a window store in turn, skipping entries that fail a filter.
  *
  * <p>Owner: the worker that owns the task.
  *
- * @param <K> what is made of a stored key, and of the headers before its value if there are any
- * @param <S> the values
+ * @param <K> the key type, decoded from the stored key and any headers in the stored value
  */
 class WindowEntries<K, S> implements KeyValueIterator<K, S> {
     private final String store;
@@ -80,12 +79,12 @@ class WindowEntries<K, S> implements KeyValueIterator<K, S> {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // A value that the deserializer makes nothing of is null here, as it is in fetch.
+    @SuppressWarnings("NullAway") // As in fetch, the value is null if the deserializer returns null.
     public KeyValue<K, S> next() {
         StoreIterator current = current();
         Bytes key = current.key();
         byte[] value = current.value();
-        // Advanced first, so that a caller can continue behind an unreadable row.
+        // Advance first, so that the caller can continue after a row that fails to deserialize.
         current.advance();
         findNext();
         return KeyValue.pair(keys.apply(key, value), values.apply(value));
@@ -97,7 +96,7 @@ class WindowEntries<K, S> implements KeyValueIterator<K, S> {
         ranges.forEach(StoreIterator::close);
     }
 
-    /** The windows of one key. Owner: as above. */
+    /** Iterates over the windows of one key. */
     static final class OfKey<S> extends WindowEntries<Long, S> implements WindowStoreIterator<S> {
         OfKey(
                 String store,

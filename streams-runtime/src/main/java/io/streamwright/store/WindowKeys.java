@@ -21,19 +21,15 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keys of windows, of which the retention leaves the earliest behind. Immutable.
- *
- * @param layout how they lie
- */
+/** Converts between store keys and changelog keys for window and session stores, applying the retention. */
 record WindowKeys(WindowLayout layout) implements StoreKeys {
     /** The last header of a changelog record that was written while windows were kept beyond the retention. */
     private static final String RETAINED_FROM = "streamwright.retainedFrom";
 
     /**
-     * Returns the keys of a store, as they lie in it already.
+     * Returns a converter for the store's existing layout.
      *
-     * @throws StoreInvariantException if the store holds something else than windows
+     * @throws StoreInvariantException if the data was written by another type of store
      */
     static WindowKeys in(StoreBytes store, WindowsSpec spec) {
         WindowHeader header = WindowHeader.of(store.get(WindowHeader.KEY));

@@ -18,16 +18,12 @@ import io.streamwright.state.ValueTimestampHeaders;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
-/**
- * Answers questions for values with their headers.
- *
- * <p>Thread-safe: holds nothing.
- */
+/** Executes queries that return values with their headers. */
 final class HeaderAnswers {
     private HeaderAnswers() {}
 
     @SuppressWarnings(
-            "unchecked") // A program that asks for a key of another type gets a STORE_EXCEPTION from the serializer.
+            "unchecked") // A key of the wrong type fails in the serializer and yields STORE_EXCEPTION.
     static QueryResult<?> record(StateStore store, TimestampedKeyWithHeadersQuery<?, ?> query) {
         if (!(store instanceof TimestampedKeyValueStoreWithHeaders<?, ?> entries)) {
             return QueryResult.forUnknownQueryType(query, store);

@@ -6,24 +6,18 @@ import io.streamwright.state.WindowStoreIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks through entries and shows their values in another form.
+ * An iterator that converts the values of another iterator.
  *
- * <p>Owner: the thread that asked for it.
+ * <p>Owner: the querying thread.
  *
- * @param <K> the keys
- * @param <S> the values as they are stored
- * @param <V> the values as they are shown
+ * @param <S> the stored value type
+ * @param <V> the returned value type
  */
 public class ShownEntries<K, S, V> implements KeyValueIterator<K, V> {
     private final KeyValueIterator<K, S> stored;
     private final Showing<S, V> shown;
 
-    /**
-     * Shows entries.
-     *
-     * @param stored closed with this
-     * @param shown makes a value to show of one that is stored
-     */
+    /** Wraps {@code stored}, which is closed with this iterator. */
     public ShownEntries(KeyValueIterator<K, S> stored, Showing<S, V> shown) {
         this.stored = stored;
         this.shown = shown;
@@ -35,7 +29,7 @@ public class ShownEntries<K, S, V> implements KeyValueIterator<K, V> {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // A value that the deserializer makes nothing of is null here, as it is in the store.
+    @SuppressWarnings("NullAway") // As in the store, the value is null if the deserializer returns null.
     public KeyValue<K, V> next() {
         KeyValue<K, S> entry = stored.next();
         return KeyValue.pair(entry.key, entry.value == null ? null : shown.show(entry.value));
@@ -51,23 +45,17 @@ public class ShownEntries<K, S, V> implements KeyValueIterator<K, V> {
         stored.close();
     }
 
-    /** The windows of one key. Owner: as above. */
+    /** The variant for the windows of one key. */
     public static final class OfWindows<S, V> extends ShownEntries<Long, S, V> implements WindowStoreIterator<V> {
-        /** Shows entries, as above. */
         public OfWindows(WindowStoreIterator<S> stored, Showing<S, V> shown) {
             super(stored, shown);
         }
     }
 
-    /**
-     * Makes a value to show of one that is stored. Thread-safe.
-     *
-     * @param <S> the values as they are stored
-     * @param <V> the values as they are shown
-     */
+    /** Converts a stored value to the returned type. Must be thread-safe. */
     @FunctionalInterface
     public interface Showing<S, V> {
-        /** Returns null if there is nothing to show. */
+        /** Returns the converted value, which may be null. */
         @Nullable
         V show(S stored);
     }

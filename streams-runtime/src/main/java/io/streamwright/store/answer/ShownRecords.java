@@ -7,24 +7,18 @@ import io.streamwright.state.ReadOnlyRecordIterator;
 import java.util.function.BiFunction;
 
 /**
- * Walks over the entries of a store as records.
+ * An iterator that converts store entries to records.
  *
- * <p>Owner: who asked.
+ * <p>Owner: the querying thread.
  *
- * @param <K> the keys
- * @param <S> the values as they are stored
- * @param <V> the values of the records
+ * @param <S> the stored value type
+ * @param <V> the record value type
  */
 final class ShownRecords<K, S, V> implements ReadOnlyRecordIterator<K, V> {
     private final KeyValueIterator<K, S> stored;
     private final BiFunction<K, S, ReadOnlyRecord<K, V>> shown;
 
-    /**
-     * Shows entries.
-     *
-     * @param stored closed with this
-     * @param shown makes a record of an entry
-     */
+    /** Wraps {@code stored}, which is closed with this iterator. */
     ShownRecords(KeyValueIterator<K, S> stored, BiFunction<K, S, ReadOnlyRecord<K, V>> shown) {
         this.stored = stored;
         this.shown = shown;

@@ -38,13 +38,9 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Answers questions by looking into a store.
- *
- * <p>Thread-safe: holds nothing.
- */
+/** Executes interactive queries (IQv2) against a store. */
 public final class StoreAnswers {
-    /** What answers each kind of question; one that is missing is known by no store. */
+    /** The handler for each supported query type. */
     private static final Map<Class<?>, Answerer> ANSWERERS = Map.ofEntries(
             Map.entry(KeyQuery.class, (store, query) -> value(store, (KeyQuery<?, ?>) query)),
             Map.entry(TimestampedKeyQuery.class, (store, query) -> pair(store, (TimestampedKeyQuery<?, ?>) query)),
@@ -73,16 +69,13 @@ public final class StoreAnswers {
     private StoreAnswers() {}
 
     /**
-     * Answers a question.
+     * Executes a query.
      *
-     * @param store looks into itself
-     * @param query the question
-     * @param bound how far the store must be
-     * @param config how to answer
-     * @param standing whose store it is and how far it is
-     * @throws InvalidStateStoreException if the store is closed meanwhile
+     * @param bound the position that the store must have reached
+     * @param standing the store's task and current position
+     * @throws InvalidStateStoreException if the store has been closed
      */
-    @SuppressWarnings("unchecked") // Each question is answered with what it asks for.
+    @SuppressWarnings("unchecked") // Each handler returns the result type of its query.
     public static <R> QueryResult<R> answer(
             StateStore store, Query<R> query, PositionBound bound, QueryConfig config, StoreStanding standing) {
         Position position = standing.position();
@@ -115,7 +108,7 @@ public final class StoreAnswers {
     }
 
     @SuppressWarnings(
-            "unchecked") // A program that asks for a key of another type gets a STORE_EXCEPTION from the serializer.
+            "unchecked") // A key of the wrong type fails in the serializer and yields STORE_EXCEPTION.
     private static QueryResult<?> value(StateStore store, KeyQuery<?, ?> query) {
         if (!(store instanceof ReadOnlyKeyValueStore<?, ?> entries)) {
             return QueryResult.forUnknownQueryType(query, store);
@@ -235,7 +228,7 @@ public final class StoreAnswers {
         return value instanceof ValueAndTimestamp<?> pair ? pair.value() : value;
     }
 
-    /** Returns what a question asks for that knows of no headers. */
+    /** Strips the headers from a value, for query types that do not return them. */
     private static @Nullable Object withoutHeaders(@Nullable Object value) {
         if (value instanceof ValueTimestampHeaders<?> withHeaders) {
             return ValueAndTimestamp.make(withHeaders.value(), withHeaders.timestamp());
@@ -243,7 +236,7 @@ public final class StoreAnswers {
         return value instanceof AggregationWithHeaders<?> withHeaders ? withHeaders.aggregation() : value;
     }
 
-    /** Answers one kind of question. Thread-safe. */
+    /** Executes one type of query. */
     @FunctionalInterface
     private interface Answerer {
         QueryResult<?> answer(StateStore store, Query<?> query);

@@ -7,17 +7,16 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Whose store it is, and how far it is. Immutable.
+ * The task and input position of a store.
  *
- * @param task whose it is
- * @param consumed by input partition of the task, the offset before which everything committed has taken effect
+ * @param consumed for each input partition, the first offset that the store does not reflect yet
  */
 public record StoreStanding(TaskId task, Map<TopicPartition, Long> consumed) {
     public StoreStanding {
         consumed = Map.copyOf(consumed);
     }
 
-    /** Returns the last offsets that have taken effect; a partition of which nothing was read is missing. */
+    /** Returns the last offsets that the store reflects, omitting partitions from which nothing was consumed. */
     public Position position() {
         Position position = Position.emptyPosition();
         consumed.forEach((input, next) -> {
@@ -28,7 +27,7 @@ public record StoreStanding(TaskId task, Map<TopicPartition, Long> consumed) {
         return position;
     }
 
-    /** Returns whether it is as far as asked for, in this task's partition. */
+    /** Returns whether the store has reached the bound for this task's partition. */
     boolean isUpTo(PositionBound bound) {
         Position wanted = bound.position();
         Position reached = position();

@@ -2,22 +2,15 @@ package io.streamwright.store.answer;
 
 import io.streamwright.state.VersionedRecordIterator;
 
-/**
- * A versioned store that shows all versions of a key.
- *
- * <p>Owner: as the store.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** A versioned store that can list the versions of a key. */
 public interface VersionHistory<K, V> {
 
     /**
-     * Returns the versions of a key that hold at some time in a range, as they are now.
+     * Returns a snapshot of the versions of a key that are valid at any time in a range.
      *
-     * @param fromMs begin of the range, in ms since the epoch
-     * @param toMs end of the range, which is inside
-     * @param ascending in the order of time, or the newest first
+     * @param fromMs inclusive start, in ms since the epoch
+     * @param toMs inclusive end
+     * @param ascending true for oldest first
      */
     VersionedRecordIterator<V> versions(K key, long fromMs, long toMs, boolean ascending);
 }

@@ -1,7 +1,7 @@
 /**
- * How stores answer the questions of {@code query}, whether a processor asks, or somebody outside.
+ * Executes the queries of the {@code query} package against stores, for processors and external callers.
  *
- * <p>Runs on the asking thread. May use the public packages.
+ * <p>Runs on the calling thread. May use the public packages.
  */
 @NullMarked
 package io.streamwright.store.answer;

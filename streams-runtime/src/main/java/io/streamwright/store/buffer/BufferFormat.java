@@ -11,26 +11,24 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What lies in a buffer's store, and what its changelog says of it.
+ * The store and changelog formats of a suppression buffer.
  *
- * <p>The store has the updates by key, and stream time beside them. The changelog has the updates with the version of their format, as
- * Kafka Streams writes and reads them. Stream time is told by a header of our own, which Kafka Streams leaves aside, and only by the
- * last record of a transaction; and not even there if that is an update of this time.
- *
- * <p>Thread-safe: holds constants.
+ * <p>The store holds the updates by key, plus one entry for stream time. Changelog records hold the updates with a
+ * format version header, compatible with Kafka Streams. The last record of a transaction carries stream time in an
+ * extra header, which Kafka Streams ignores. That header is omitted if the update's own timestamp gives stream time.
  */
 public final class BufferFormat {
-    /** Where stream time lies in the store: before all updates. */
+    /** The store key of stream time, which sorts before all updates. */
     public static final Bytes CLOCK = Bytes.wrap(new byte[] {0});
 
     /** Stream time before the first update. */
     public static final long NO_TIME_MS = -1;
 
-    /** The header that tells stream time. */
+    /** Name of the header that carries stream time. */
     public static final String STREAM_TIME = "streamwright.streamTime";
 
     private static final byte UPDATE = 1;
-    /** Where the updates lie in the store. */
+    /** The key range of the updates. */
     public static final KeyRange UPDATES = KeyRange.ofPrefix(Bytes.wrap(new byte[] {UPDATE}));
 
     private static final Header VERSION = new RecordHeader("v", new byte[] {3});
@@ -38,7 +36,7 @@ public final class BufferFormat {
 
     private BufferFormat() {}
 
-    /** Returns where the update of a key lies in the store. */
+    /** Returns the store key for a record key. */
     public static Bytes stored(byte[] key) {
         byte[] stored = new byte[key.length + 1];
         stored[0] = UPDATE;
@@ -46,12 +44,12 @@ public final class BufferFormat {
         return Bytes.wrap(stored);
     }
 
-    /** Returns the key of an update; null if it is stream time that lies there. */
+    /** Returns the record key for a store key, or null for {@link #CLOCK}. */
     public static byte @Nullable [] key(Bytes stored) {
         return stored.equals(CLOCK) ? null : Arrays.copyOfRange(stored.get(), 1, stored.get().length);
     }
 
-    /** Returns the bytes of stream time. */
+    /** Serializes stream time. */
     public static byte[] time(long streamTimeMs) {
         return ByteBuffer.allocate(Long.BYTES).putLong(streamTimeMs).array();
     }
@@ -64,9 +62,9 @@ public final class BufferFormat {
     /**
      * Returns the headers of a changelog record.
      *
-     * @param update null if the update has left
+     * @param update null for a tombstone
      * @param isLast whether it is the last record of its transaction
-     * @param streamTimeMs at the end of the transaction
+     * @param streamTimeMs stream time at the end of the transaction
      */
     public static Header[] headers(byte @Nullable [] update, boolean isLast, long streamTimeMs) {
         boolean tellsTime = update != null && BufferedUpdate.timestampOf(update) >= streamTimeMs;
@@ -79,7 +77,7 @@ public final class BufferFormat {
         return all;
     }
 
-    /** Returns how far stream time had come according to a changelog record; {@link #NO_TIME_MS} if it does not say. */
+    /** Returns the stream time that a changelog record implies, or {@link #NO_TIME_MS}. */
     public static long timeOf(LogRecord record) {
         byte[] update = record.value();
         long timeMs = update == null ? NO_TIME_MS : BufferedUpdate.timestampOf(update);
@@ -88,10 +86,9 @@ public final class BufferFormat {
     }
 
     /**
-     * Checks that a changelog record has the format that is read here.
+     * Checks the format version of a changelog record.
      *
-     * @param store for the message
-     * @throws StoreInvariantException if it has another
+     * @throws StoreInvariantException if the version is unsupported
      */
     public static void check(String store, LogRecord record) {
         Header version = last(record, VERSION.key());

@@ -10,7 +10,8 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An update that waits, in the format that Kafka Streams gives it in a changelog (version 3).
+ * A suppressed update in the changelog format of Kafka Streams (version 3). The arrays are not copied and must not be
+ * modified.
  *
  * <pre>
  * cause:       timestamp (8), offset (8), topic (length 4), partition (4), number of headers (4),
@@ -21,30 +22,24 @@ import org.jspecify.annotations.Nullable;
  * time:        8 bytes
  * </pre>
  *
- * <p>Immutable by contract: the arrays are not copied.
- *
- * @param timeMs by which updates are ordered
- * @param cause the record that made the update
- * @param prior the row's value before the first update that waits; null if there was none
- * @param old the row's value before this update; null if there was none
- * @param now the row's value from this update on; null: it is deleted
+ * @param timeMs the time by which updates are ordered
+ * @param prior the value before the key's first buffered update; null if there was none
+ * @param old the value before this update; null if there was none
+ * @param now the new value; null for a deletion
  */
 public record BufferedUpdate(
         long timeMs, Cause cause, byte @Nullable [] prior, byte @Nullable [] old, byte @Nullable [] now) {
     private static final int NULL = -1;
     private static final int SAME_AS_PRIOR = -2;
 
-    /** What the timestamp is about. */
+    /** Byte offset of the cause's timestamp. */
     private static final int TIMESTAMP_AT = 0;
 
     /**
-     * The record that made an update. Immutable by contract: the array is not copied.
+     * The context of the record that caused an update. Without an input record, the topic is empty and partition and
+     * offset are -1. The headers are not copied and must not be modified.
      *
-     * @param timestamp in ms since the epoch
-     * @param topic the input topic; empty if the program made the record
-     * @param partition the input partition; -1 if the program made the record
-     * @param offset in the input partition; -1 if the program made the record
-     * @param headers in their order
+     * @param timestamp ms since the epoch
      */
     public record Cause(long timestamp, String topic, int partition, long offset, Header[] headers) {
 
@@ -92,9 +87,9 @@ public record BufferedUpdate(
     }
 
     /**
-     * Reads an update.
+     * Deserializes an update.
      *
-     * @throws SerializationException if the bytes are none
+     * @throws SerializationException if the bytes are malformed
      */
     public static BufferedUpdate of(byte[] stored) {
         ByteBuffer bytes = ByteBuffer.wrap(stored);
@@ -134,7 +129,7 @@ public record BufferedUpdate(
         return old != null && Arrays.equals(prior, old);
     }
 
-    /** Returns what the update counts towards a limit of bytes, as Kafka Streams counts it. */
+    /** Returns the size that counts toward the buffer's byte limit, computed as in Kafka Streams. */
     public long countedBytes(int keyLength) {
         return (long) Long.BYTES
                 + keyLength

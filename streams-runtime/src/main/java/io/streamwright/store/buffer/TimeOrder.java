@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * The order in which updates leave a buffer: by time, then by serialized key; with the bytes that each counts.
+ * Indexes buffered updates and their sizes in eviction order: by time, then by serialized key.
  *
  * <p>Owner: the worker that owns the task.
  */
@@ -14,10 +14,8 @@ public final class TimeOrder {
     private final NavigableMap<Place, Long> places = new TreeMap<>();
     private long bytes;
 
-    /** Starts without updates. */
     public TimeOrder() {}
 
-    /** Where an update stands. Immutable. */
     private record Place(long timeMs, Bytes key) implements Comparable<Place> {
         @Override
         public int compareTo(Place other) {
@@ -60,12 +58,11 @@ public final class TimeOrder {
         return places.firstKey().timeMs();
     }
 
-    /** Returns how many updates there are. */
     public int size() {
         return places.size();
     }
 
-    /** Returns how many bytes they count. */
+    /** Returns the total size that counts toward the buffer's byte limit. */
     public long bytes() {
         return bytes;
     }

@@ -1,5 +1,5 @@
 /**
- * How updates that wait lie in the bytes of a store and of its changelog, and in which order they leave.
+ * The store format, changelog format and eviction order of suppression buffers.
  *
  * <p>Used by the worker that owns the task. May use the public packages.
  */

@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What the log held of some changelogs at one time.
+ * A snapshot of the topic ids and offsets of some changelogs.
  *
  * @param timeMs the wall-clock time before the first request
  * @param committed the application's offsets in the changelogs that are source topics; 0 where it has none

@@ -8,22 +8,18 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Looks up the offsets from which an assignor computes the lag of stores: the last stable offset of a changelog, and the
+ * Looks up the offsets from which an assignor computes the lag of stores: the last stable offset of a changelog, or the
  * committed offset of a source topic that serves as one.
- *
- * <p>Thread-safe: holds nothing.
  */
 public final class ChangelogEnds {
     private ChangelogEnds() {}
 
     /**
-     * Looks the ends up.
+     * Returns the end offset of each changelog.
      *
-     * @param topics of the log
-     * @param applicationId the application, whose offsets count on source topics
-     * @param changelogs all changelogs
-     * @param sources those of them that are source topics
-     * @throws org.apache.kafka.common.KafkaException if the log does not tell
+     * @param applicationId the group whose committed offsets apply to source topics
+     * @param sources the changelogs that are source topics
+     * @throws org.apache.kafka.common.KafkaException if a lookup fails
      */
     public static Map<TopicPartition, Long> of(
             LogTopics topics,

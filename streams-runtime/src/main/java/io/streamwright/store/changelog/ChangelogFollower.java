@@ -259,7 +259,7 @@ public final class ChangelogFollower implements AutoCloseable {
         reader.close();
     }
 
-    /** Whom a follower works for. */
+    /** The kind of stores that a follower updates. */
     public enum Role {
         /** An active task that has fenced the previous owner. Reading stops at the end offsets. */
         RESTORE,

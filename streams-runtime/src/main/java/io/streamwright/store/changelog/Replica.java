@@ -26,7 +26,7 @@ public interface Replica {
         return false;
     }
 
-    /** Returns the evidence for the positions; empty if there is none. */
+    /** Returns the checkpoint against which the positions are validated, if there is one. */
     Optional<Checkpoint> checkpoint();
 
     /** Replaces the checkpoint, which must not become durable before the records that were applied so far. */

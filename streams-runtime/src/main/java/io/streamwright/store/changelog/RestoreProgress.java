@@ -2,47 +2,35 @@ package io.streamwright.store.changelog;
 
 import org.apache.kafka.common.TopicPartition;
 
-/** Follows the restoring of one task's stores. Owner: the worker that owns the task calls it. */
+/** Receives the restore progress of one task's stores. Called by the worker that owns the task. */
 public interface RestoreProgress {
 
-    /** Follows nothing. */
+    /** Ignores all events. */
     RestoreProgress NONE = new RestoreProgress() {};
 
     /**
-     * A store begins to be restored; not called for stores that are complete.
+     * Called when a store starts restoring. Not called for stores that are up to date.
      *
-     * @param store the store
-     * @param changelog where it is restored from
-     * @param startOffset offset of the first record that may be missing
-     * @param endOffset offset behind the last one
+     * @param startOffset the first offset to restore
+     * @param endOffset the exclusive end offset
      */
     default void started(String store, TopicPartition changelog, long startOffset, long endOffset) {}
 
     /**
-     * Records were put into a store.
+     * Called after a batch is restored.
      *
-     * @param store the store
-     * @param changelog where they came from
-     * @param nextOffset position of the store now, which may lie behind markers too
-     * @param records how many there were; none if only markers were passed
+     * @param nextOffset the store's new position, which may be past transaction markers
+     * @param records the number of records in the batch; 0 if it had only markers
      */
     default void restored(String store, TopicPartition changelog, long nextOffset, long records) {}
 
-    /**
-     * A store is complete.
-     *
-     * @param store the store
-     * @param changelog where it was restored from
-     * @param records how many were put into it in all
-     */
+    /** Called when a store is fully restored, with the total number of restored records. */
     default void finished(String store, TopicPartition changelog, long records) {}
 
     /**
-     * Restoring ended before the store was complete; it goes on at its position another time.
+     * Called when restoration stops early. A later restore resumes from the store's position.
      *
-     * @param store the store
-     * @param changelog where it is restored from
-     * @param records how many were put into it so far
+     * @param records the number of records restored so far
      */
     default void suspended(String store, TopicPartition changelog, long records) {}
 }

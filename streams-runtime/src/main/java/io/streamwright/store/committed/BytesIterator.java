@@ -3,19 +3,19 @@ package io.streamwright.store.committed;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Walks over serialized entries; stands on one of them, or behind the last.
+ * A cursor over serialized entries.
  *
  * <p>Owner: the worker that owns the task.
  */
 public interface BytesIterator extends AutoCloseable {
 
-    /** Returns whether it stands on an entry; if not, only {@link #close} may be called. */
+    /** Returns whether there is a current entry. If not, only {@link #close} may be called. */
     boolean isValid();
 
-    /** Returns the key it stands on. */
+    /** Returns the current key. */
     Bytes key();
 
-    /** Returns the value it stands on. */
+    /** Returns the current value. */
     byte[] value();
 
     /** Moves to the next entry. */

@@ -4,9 +4,9 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed entries of one store as they were when it was taken, whatever the owner writes meanwhile.
+ * A point-in-time view of one store's committed entries, unaffected by later writes.
  *
- * <p>Owner: whoever took it, which may be any thread. It must be closed, after its iterators, before the storage is.
+ * <p>Owner: the thread that took it. Close its iterators first, then the snapshot, then the storage.
  */
 public interface CommittedSnapshot extends AutoCloseable {
 
@@ -16,7 +16,6 @@ public interface CommittedSnapshot extends AutoCloseable {
     /** Returns an iterator over a range, see {@link CommittedStore#iterate}. */
     BytesIterator iterate(KeyRange range, boolean forward);
 
-    /** Returns about how many entries there are. */
     long approximateEntries();
 
     @Override

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Holds the committed entries of some stores of one task, each with the changelog position that they equal.
+ * Holds the committed entries and changelog positions of some of a task's stores.
  *
  * <p>Owner: the worker that owns the task.
  */
@@ -22,7 +22,7 @@ public interface CommittedStorage extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Writes all updates, entries and positions, or none of them. */
+    /** Writes the entries and positions of all updates atomically. */
     void write(List<StoreUpdate> updates);
 
     /** Starts making the writes so far survive a crash, if the storage can; does not wait for it. */

@@ -11,18 +11,12 @@ public interface CommittedStore {
     /** Returns the value of a key; null if there is none. */
     byte @Nullable [] get(Bytes key);
 
-    /**
-     * Returns an iterator over a range.
-     *
-     * @param range which keys
-     * @param forward ascending or descending
-     */
+    /** Returns an iterator over a range, in ascending key order if {@code forward} is true. */
     BytesIterator iterate(KeyRange range, boolean forward);
 
-    /** Returns about how many entries there are. */
     long approximateEntries();
 
-    /** Returns whether an open iterator goes on to see the store as of its opening when something is written. */
+    /** Returns whether open iterators are unaffected by later writes. */
     boolean hasSnapshotIterators();
 
     /** Returns the values of several keys, in their order; null for an absent key. */
@@ -41,10 +35,10 @@ public interface CommittedStore {
     default void prefetch(List<byte[]> keys) {}
 
     /**
-     * Takes the entries as they are now, for another thread to read while the owner goes on.
+     * Takes a snapshot that another thread can read while the owner continues to write.
      *
-     * <p>Any thread may call it, but not while the owner writes: who calls makes sure of that. A store that the program brought cannot
-     * keep what it holds: there each look-up and each iterator sees what is committed when it is made.
+     * <p>Any thread may call this method, but must ensure that no write is in progress. A user-supplied store has no
+     * real snapshots: each lookup and iterator sees the latest commit.
      */
     CommittedSnapshot snapshot();
 }

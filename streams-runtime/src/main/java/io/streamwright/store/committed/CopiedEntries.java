@@ -5,9 +5,9 @@ import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Walks over a copy of entries, of a store that cannot keep what an iterator has not passed yet.
+ * Iterates over copied entries, for stores whose own iterators are not snapshots.
  *
- * <p>Owner: who made it.
+ * <p>Owner: the creating thread.
  */
 public final class CopiedEntries implements BytesIterator {
     private final List<Entry> entries;
@@ -22,7 +22,7 @@ public final class CopiedEntries implements BytesIterator {
         return new CopiedEntries(List.of());
     }
 
-    /** Copies what is left of an iterator, which ends behind its last entry and stays open. */
+    /** Copies the remaining entries of an iterator, leaving it exhausted but open. */
     public static CopiedEntries of(BytesIterator rest) {
         List<Entry> entries = new ArrayList<>();
         for (; rest.isValid(); rest.advance()) {
@@ -56,6 +56,5 @@ public final class CopiedEntries implements BytesIterator {
         next = entries.size();
     }
 
-    /** One entry. Immutable. */
     private record Entry(Bytes key, byte[] value) {}
 }

@@ -6,11 +6,10 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorted entries that never change: an {@link EntryTreeEdit} makes the next tree, which shares with this one all that it does not touch.
+ * An immutable sorted map. An {@link EntryTreeEdit} produces the next version, which shares all unchanged nodes.
  *
- * <p>So a commit costs in proportion to what it changes, and readers on other threads keep the tree of an earlier commit for nothing.
- *
- * <p>Immutable.
+ * <p>The cost of a commit is thus proportional to its changes, and other threads can keep reading an earlier version
+ * without copying it.
  */
 final class EntryTree implements CommittedSnapshot {
     static final EntryTree EMPTY = new EntryTree(null);
@@ -21,7 +20,7 @@ final class EntryTree implements CommittedSnapshot {
         this.root = root;
     }
 
-    /** Begins to change a copy of this tree. */
+    /** Starts a copy-on-write edit. */
     EntryTreeEdit edit() {
         return new EntryTreeEdit(root);
     }
@@ -49,7 +48,7 @@ final class EntryTree implements CommittedSnapshot {
         return Node.size(root);
     }
 
-    /** Returns how many steps the longest way down takes. */
+    /** Returns the number of nodes on the longest path from the root to a leaf. */
     int depth() {
         return depth(root);
     }
@@ -58,18 +57,17 @@ final class EntryTree implements CommittedSnapshot {
         return node == null ? 0 : 1 + Math.max(depth(node.left), depth(node.right));
     }
 
-    /** Holds nothing that has to be given back. */
     @Override
     public void close() {}
 
-    /** One entry and what lies on both sides of it. Owner: the edit that made it; nobody changes it after that. */
+    /** A tree node. Only the edit that created it may modify it. */
     static final class Node {
         final Bytes key;
         byte[] value;
         EntryTree.@Nullable Node left;
         EntryTree.@Nullable Node right;
         int size = 1;
-        /** Who may change it: the edit that made it, by its mark. */
+        /** Identifies the edit that created this node. */
         final Object mark;
 
         Node(Bytes key, byte[] value, Object mark) {
@@ -83,7 +81,7 @@ final class EntryTree implements CommittedSnapshot {
         }
     }
 
-    /** Walks over a range of one tree. Owner: who opened it. */
+    /** Iterates over a range. Confined to the thread that opened it. */
     private static final class Walk implements BytesIterator {
         private final KeyRange range;
         private final boolean forward;
@@ -105,7 +103,7 @@ final class EntryTree implements CommittedSnapshot {
             endBehindRange();
         }
 
-        /** Returns whether the walk begins behind a key. */
+        /** Returns whether a key precedes the range in iteration order. */
         private boolean isBefore(Bytes key) {
             if (forward) {
                 return range.start() != null && key.compareTo(range.start()) < 0;

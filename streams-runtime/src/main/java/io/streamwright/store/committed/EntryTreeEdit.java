@@ -5,20 +5,18 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the next {@link EntryTree} from one that stays as it is.
+ * Builds a new version of an {@link EntryTree} without modifying the original.
  *
- * <h2>How</h2>
- *
- * <p>The tree is balanced by weight: no side of a node is more than three times as heavy as the other (S. Adams, "Efficient sets: a
- * balancing act"). A node of the old tree is copied when it is first changed; a node that the edit has made itself is changed in place,
- * so many changes copy each node once.
+ * <p>The tree is weight-balanced: no subtree is more than three times as heavy as its sibling (S. Adams, "Efficient
+ * sets: a balancing act"). A node is copied on its first change and modified in place after that, so an edit copies
+ * each node once.
  *
  * <p>Owner: the worker that owns the task.
  */
 final class EntryTreeEdit {
-    /** How many times heavier one side may be. */
+    /** Maximum weight ratio of sibling subtrees. */
     private static final int DELTA = 3;
-    /** From when on the inner grandchild is too heavy for a single rotation. */
+    /** Weight ratio of inner to outer grandchild from which a double rotation is needed. */
     private static final int RATIO = 2;
 
     private Object mark = new Object();
@@ -38,13 +36,13 @@ final class EntryTreeEdit {
         if (range.isEmpty()) {
             return;
         }
-        mark = new Object(); // both parts are taken from the tree as it is: neither may change the other's nodes
+        mark = new Object(); // both splits read the same tree, so neither may modify it in place
         Node before = range.start() == null ? null : before(root, range.start());
         Node behind = range.end() == null ? null : from(root, range.end());
         root = joined(before, behind);
     }
 
-    /** Ends the edit: nothing of the tree changes any more. */
+    /** Finishes the edit and returns the immutable result. */
     EntryTree done() {
         mark = new Object();
         return new EntryTree(root);
@@ -78,7 +76,7 @@ final class EntryTreeEdit {
                 : balanced(node, node.left, removed(node.right, key));
     }
 
-    /** Joins what lay on both sides of one node; the sides are of about the same weight. */
+    /** Joins the two subtrees of a removed node, which have similar weights. */
     private EntryTree.@Nullable Node neighbours(EntryTree.@Nullable Node left, EntryTree.@Nullable Node right) {
         if (left == null) {
             return right;
@@ -118,7 +116,7 @@ final class EntryTreeEdit {
         return node.right == null ? node.left : balanced(node, node.left, withoutLast(node.right));
     }
 
-    /** Returns the part of a tree whose keys are less. */
+    /** Returns a tree of the keys less than {@code end}. */
     private EntryTree.@Nullable Node before(EntryTree.@Nullable Node node, Bytes end) {
         if (node == null) {
             return null;
@@ -126,7 +124,7 @@ final class EntryTreeEdit {
         return node.key.compareTo(end) < 0 ? linked(node, node.left, before(node.right, end)) : before(node.left, end);
     }
 
-    /** Returns the part of a tree whose keys are not less. */
+    /** Returns a tree of the keys greater than or equal to {@code start}. */
     private EntryTree.@Nullable Node from(EntryTree.@Nullable Node node, Bytes start) {
         if (node == null) {
             return null;
@@ -147,7 +145,7 @@ final class EntryTreeEdit {
         return with(middle, left, right);
     }
 
-    /** Joins two trees of any weights, one behind the other. */
+    /** Concatenates two trees of any weights. */
     private EntryTree.@Nullable Node joined(EntryTree.@Nullable Node left, EntryTree.@Nullable Node right) {
         if (left == null) {
             return right;
@@ -159,7 +157,7 @@ final class EntryTreeEdit {
         return linked(middle, left, withoutFirst(right));
     }
 
-    /** Returns a node with these sides, one of which may have become lighter or heavier by one. */
+    /** Sets a node's subtrees and rebalances it after one of them gained or lost an entry. */
     private Node balanced(Node node, EntryTree.@Nullable Node left, EntryTree.@Nullable Node right) {
         int weightLeft = Node.size(left);
         int weightRight = Node.size(right);

@@ -8,11 +8,10 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Headers in front of a stored value, as Kafka Streams lays them out (KIP-1271): their size in bytes, their number, and for each the
- * size of its key, its key, the size of its value, which is -1 if it has none, and its value. All sizes are zigzag varints. No headers
- * are a size of zero, and nothing else.
+ * Encodes the headers that precede a stored value, in the format of Kafka Streams (KIP-1271).
  *
- * <p>Thread-safe: holds nothing.
+ * <p>The total size in bytes and the header count are followed, for each header, by key length, key, value length (-1
+ * for null) and value. All numbers are zigzag varints. Empty headers are encoded as just a total size of zero.
  */
 public final class HeaderBytes {
     private static final Header[] NONE = {};
@@ -22,7 +21,7 @@ public final class HeaderBytes {
 
     private HeaderBytes() {}
 
-    /** Returns the stored bytes of a value with headers. */
+    /** Returns the encoded headers followed by the value. */
     public static byte[] before(Header[] headers, byte[] value) {
         byte[] laidOut = bytes(headers);
         ByteArrayOutputStream out = new ByteArrayOutputStream(1 + laidOut.length + value.length);
@@ -80,7 +79,7 @@ public final class HeaderBytes {
         return headers;
     }
 
-    /** Returns where the headers end. */
+    /** Returns the index of the first byte after the headers. */
     static int end(byte[] stored) {
         ByteBuffer buffer = ByteBuffer.wrap(stored);
         int size = size(buffer, stored);

@@ -9,7 +9,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Committed entries on the heap, gone with the task: an {@link EntryTree} for each store.
+ * Keeps committed entries on the heap until the task closes, in one {@link EntryTree} per store.
  *
  * <p>Owner: the worker that owns the task.
  */
@@ -60,7 +60,7 @@ public final class InMemoryStorage implements CommittedStorage {
 
     /** The entries of one store. Owner: the storage. */
     private static final class Entries implements CommittedStore {
-        // Volatile: another thread that takes a snapshot sees all of the tree. Only the owner sets it.
+        // Volatile to publish the tree safely to threads that take snapshots. Only the owner writes it.
         private volatile EntryTree tree = EntryTree.EMPTY;
 
         void become(EntryTree next) {
@@ -82,7 +82,7 @@ public final class InMemoryStorage implements CommittedStorage {
             return tree.approximateEntries();
         }
 
-        /** An iterator walks over the tree as it was. */
+        /** Returns true, since the trees are immutable. */
         @Override
         public boolean hasSnapshotIterators() {
             return true;

@@ -9,10 +9,10 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A half-open range of serialized keys, in the order of their unsigned bytes. Immutable.
+ * A half-open range of serialized keys in unsigned lexicographic order.
  *
- * @param start first key inside; null for no lower bound
- * @param end first key behind; null for no upper bound
+ * @param start inclusive lower bound; null if unbounded
+ * @param end exclusive upper bound; null if unbounded
  */
 public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
 
@@ -21,9 +21,9 @@ public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
 
     private static final int HIGHEST_BYTE = 0xFF;
 
-    /** Returns the range with both bounds inside; null leaves a side open. */
+    /** Returns a range with inclusive bounds; null means unbounded. */
     public static KeyRange closed(@Nullable Bytes from, @Nullable Bytes to) {
-        // Nothing lies between a key and the same key with a zero byte behind it.
+        // Appending a zero byte gives a key's immediate successor.
         return new KeyRange(from, to == null ? null : Bytes.wrap(Arrays.copyOf(to.get(), to.get().length + 1)));
     }
 
@@ -42,7 +42,7 @@ public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
         return new KeyRange(prefix, Bytes.wrap(end));
     }
 
-    /** Returns the part of a sorted map whose keys are inside. */
+    /** Returns a view of the map restricted to this range. */
     public <T> NavigableMap<Bytes, T> of(NavigableMap<Bytes, T> all) {
         if (isEmpty()) {
             return Collections.emptyNavigableMap();
@@ -53,14 +53,13 @@ public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
         return end == null ? all.tailMap(start, true) : all.subMap(start, true, end, false);
     }
 
-    /** Returns the part that comes after a key, on the way up or on the way down. */
+    /** Returns the part of this range that follows a key in iteration order. */
     public KeyRange beyond(Bytes key, boolean forward) {
         return forward
                 ? new KeyRange(Bytes.wrap(Arrays.copyOf(key.get(), key.get().length + 1)), end)
                 : new KeyRange(start, key);
     }
 
-    /** Returns whether a key is inside. */
     boolean contains(Bytes key) {
         return (start == null || start.compareTo(key) <= 0) && (end == null || key.compareTo(end) < 0);
     }
@@ -86,7 +85,7 @@ public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
                 && (end == null || (other.end != null && other.end.compareTo(end) <= 0));
     }
 
-    /** Returns whether no key can be inside. */
+    /** Returns whether the bounds exclude every key. */
     public boolean isEmpty() {
         return start != null && end != null && KeyBytes.compare(start.get(), 0, start.get().length, end.get()) >= 0;
     }

@@ -14,15 +14,12 @@ import java.util.ServiceLoader;
 public interface PersistentStorageProvider {
 
     /**
-     * Opens the directory of a task, and makes it if it is not there. Whatever is found there is kept.
+     * Opens a task directory, creating it if necessary and keeping existing state.
      *
-     * @param taskId the task, for messages
-     * @param directory the task's own directory
-     * @param stores the stores, which may be more or other ones than those it was opened with before
-     * @param limits when to flush
-     * @param configs the application's settings, of which some may be about the storage
-     * @throws io.streamwright.errors.LockException if somebody else has it open; nothing was changed
-     * @throws StoreInvariantException if what it holds cannot be what the task committed; nothing was changed
+     * @param stores may differ from the stores that the directory was last opened with
+     * @param configs the application's configuration
+     * @throws io.streamwright.errors.LockException if the directory is in use; nothing was changed
+     * @throws StoreInvariantException if it holds state that the task cannot have committed; nothing was changed
      */
     CommittedStorage open(
             TaskId taskId, Path directory, List<StoreLayout> stores, FlushLimits limits, Map<String, Object> configs);

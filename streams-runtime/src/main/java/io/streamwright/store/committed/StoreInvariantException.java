@@ -3,18 +3,14 @@ package io.streamwright.store.committed;
 import io.streamwright.errors.ProcessorStateException;
 
 /**
- * A local store contradicts its changelog, or holds what no transaction can have left there.
+ * Thrown when a local store contradicts its changelog or holds data that no transaction can have written.
  *
- * <p>Trying again cannot help: the task must stop, as going on would give wrong results.
+ * <p>Not retriable: the task must stop, since continuing would produce wrong results.
  */
 public final class StoreInvariantException extends ProcessorStateException {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * Says what contradicts what.
-     *
-     * @param message names store, directory, the numbers on both sides and the remedy
-     */
+    /** Creates an exception. The message should give the store, directory, conflicting values and remedy. */
     public StoreInvariantException(String message) {
         super(message);
     }

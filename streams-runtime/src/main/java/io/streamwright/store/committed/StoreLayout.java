@@ -4,11 +4,9 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a storage must know of a store, and compares with what its directory holds. Immutable.
+ * Describes a store to its storage, which validates existing state against the description.
  *
- * @param name name of the store
- * @param valueLayout how its values are laid out in bytes
- * @param changelog where it is restored from; empty if logging is off
+ * @param changelog the partition that the store is restored from; empty if logging is disabled
  * @param hasOwnChangelog whether the store writes that changelog, rather than using a source topic
  */
 public record StoreLayout(

@@ -5,14 +5,12 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What moves one store from one committed position to the next. Immutable.
+ * The changes that advance one store to its next committed position.
  *
- * @param store name of the store
- * @param position next changelog offset that is not in the store once this is written; {@link #NO_POSITION} for a store
+ * @param position the first changelog offset not in the store after this update; {@link #NO_POSITION} for a store
  *     without a changelog
- * @param dropped what is deleted before the changes; empty if nothing is
- * @param changes keys with their new values
- * @param checkpoint replaces the stored one; null keeps it
+ * @param dropped a range to delete before applying the changes
+ * @param checkpoint replaces the stored checkpoint; null keeps it
  */
 public record StoreUpdate(
         String store,
@@ -38,13 +36,12 @@ public record StoreUpdate(
         return new StoreUpdate(store, position, dropped, changes, next);
     }
 
-    /** Changed keys, in an order in which a later change of a key wins. */
+    /** An ordered sequence of changes, in which the last change of a key wins. */
     public interface Changes {
-        /** Hands each change to a receiver. */
         void forEach(Receiver receiver);
     }
 
-    /** Takes changes, one after the other. */
+    /** Consumes changes in order. */
     public interface Receiver {
         /** Takes one change; a null value deletes the key. */
         void accept(Bytes key, byte @Nullable [] value);

@@ -16,16 +16,16 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Committed entries of one store in a bytes store that the program brought.
+ * Keeps one store's committed entries in a user-supplied bytes store.
  *
- * <p>Such a store cannot take entries and position in one step. So the position is kept on the heap, and a store with a
- * changelog is emptied when it is opened and restored from the start.
+ * <p>Such a store cannot write entries and position atomically. The position is therefore kept on the heap, and a store
+ * with a changelog is cleared on opening and fully restored.
  *
  * <p>Owner: the worker that owns the task.
  */
 public final class SuppliedStorage implements CommittedStorage, CommittedStore {
     private final KeyValueStore<Bytes, byte[]> entries;
-    /** Held for each call of the supplied store, of which nobody knows whether it bears two threads; the cache keeps it rare. */
+    /** Guards all calls to the supplied store, which may not be thread-safe. The cache keeps such calls rare. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private OptionalLong position = OptionalLong.empty();
@@ -34,13 +34,7 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
         this.entries = entries;
     }
 
-    /**
-     * Opens a supplied store.
-     *
-     * @param supplier what the program brought
-     * @param layout the store
-     * @param context handed to the supplied store
-     */
+    /** Creates and initializes the supplied store, and clears it if it has a changelog. */
     public static SuppliedStorage open(
             KeyValueBytesStoreSupplier supplier, StoreLayout layout, StateStoreContext context) {
         KeyValueStore<Bytes, byte[]> entries = supplier.get();
@@ -111,7 +105,7 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
     }
 
     private KeyValueIterator<Bytes, byte[]> open(KeyRange range, boolean forward) {
-        // Bounds are both inside there; what is one too many is left out by the iterator.
+        // The supplied store's upper bound is inclusive; SuppliedIterator skips the extra key.
         if (range.start() == null && range.end() == null) {
             return forward ? entries.all() : entries.reverseAll();
         }
@@ -150,7 +144,7 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
         });
     }
 
-    /** What is committed at each call. Owner: who took it. */
+    /** Reads the latest commit on each call. */
     private final class Latest implements CommittedSnapshot {
         @Override
         public byte @Nullable [] get(Bytes key) {
@@ -175,7 +169,7 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
         public void close() {}
     }
 
-    /** Walks over entries of the supplied store. Owner: as the storage. */
+    /** Adapts an iterator of the supplied store. Confined to the thread that opened it. */
     private final class SuppliedIterator implements BytesIterator {
         private final KeyValueIterator<Bytes, byte[]> rest;
         private final KeyRange range;

@@ -13,12 +13,10 @@ import java.util.Optional;
 import org.apache.kafka.common.serialization.Serde;
 
 /**
- * What a bytes store of the program is told of its task. It may register itself to be restored, as it would have to elsewhere;
- * here it is restored through its {@code put}.
+ * The context passed to a user-supplied bytes store. It accepts but ignores restore callbacks, since the store is
+ * restored through {@code put}.
  *
- * <p>Immutable.
- *
- * @param task the task's own context
+ * @param task the context to delegate to
  */
 record SuppliedStoreContext(StateStoreContext task) implements StateStoreContext {
 
@@ -64,7 +62,7 @@ record SuppliedStoreContext(StateStoreContext task) implements StateStoreContext
 
     @Override
     public void register(StateStore store, StateRestoreCallback restoreCallback, CommitCallback commitCallback) {
-        // As above; it holds committed entries only, so that a commit needs no call.
+        // Restored through put. The store holds only committed entries, so it needs no commit callback.
     }
 
     @Override

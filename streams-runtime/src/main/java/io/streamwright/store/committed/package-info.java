@@ -1,7 +1,7 @@
 /**
- * Committed state of stores: what keeps it must promise, and where it is kept on the heap or by the program.
+ * The storage interfaces for committed state, with implementations for in-memory and user-supplied stores.
  *
- * <p>Run by the worker that owns the task. Knows nothing of transactions: whatever is written here is committed. May use
+ * <p>Run by the worker that owns the task. Unaware of transactions: all data written here is already committed. May use
  * {@code loop} and the public packages.
  */
 @NullMarked

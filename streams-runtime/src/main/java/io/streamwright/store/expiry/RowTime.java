@@ -5,23 +5,18 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.kafka.common.utils.Bytes;
 
-/**
- * One entry of an index of rows by time: the time of a row, then its key. In bytes, entries lie in the order of time.
- *
- * <p>Thread-safe: holds nothing.
- */
+/** Encodes the entries of a time index: a row's timestamp followed by its key, so that entries sort by time. */
 public final class RowTime {
     private static final Bytes NO_KEY = Bytes.wrap(new byte[0]);
     private static final String INDEX_SUFFIX = "#times";
 
     private RowTime() {}
 
-    /** Returns the name under which the index of a store lies; no store of a program can have it, as it is no part of a topic's name. */
+    /** Returns the storage name of a store's index. It is not a legal topic name, so no user store can have it. */
     public static String indexOf(String store) {
         return store + INDEX_SUFFIX;
     }
 
-    /** Returns whether a name is one of an index. */
     public static boolean isIndex(String name) {
         return name.endsWith(INDEX_SUFFIX);
     }
@@ -34,7 +29,7 @@ public final class RowTime {
                 .array());
     }
 
-    /** Turns a number so that unsigned bytes have its order. */
+    /** Flips the sign bit, so that unsigned byte order matches numeric order. */
     private static long ordered(long timeMs) {
         return timeMs ^ Long.MIN_VALUE;
     }
@@ -49,7 +44,7 @@ public final class RowTime {
         return Bytes.wrap(Arrays.copyOfRange(entry.get(), Long.BYTES, entry.get().length));
     }
 
-    /** Returns where the entries of rows lie whose times are in a range, both ends inside. */
+    /** Returns the index range for an inclusive range of timestamps. */
     public static KeyRange between(long fromMs, long toMs) {
         return new KeyRange(of(fromMs, NO_KEY), toMs == Long.MAX_VALUE ? null : of(toMs + 1, NO_KEY));
     }

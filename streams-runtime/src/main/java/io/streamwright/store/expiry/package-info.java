@@ -1,5 +1,5 @@
 /**
- * How a store finds its rows in the order of time.
+ * The key format of the index that finds a store's rows by timestamp.
  *
  * <p>Used by the worker that owns the task. May use {@code store.committed}.
  */

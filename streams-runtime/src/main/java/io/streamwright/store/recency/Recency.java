@@ -9,33 +9,28 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a store in the order of their last use, of which the least recent leave when there are too many.
+ * Tracks the access order of an LRU store's keys.
  *
- * <p>It follows the store's transactions: what was used in one that is dropped is as if it had not been, so that the same records
- * drive out the same keys when they are processed again. Each use has a number, and a transaction remembers the numbers that its keys
- * had before: taking it back costs in proportion to the keys it used.
+ * <p>The order is transactional: a rollback undoes accesses, so reprocessing the same records evicts the same keys.
+ * Each access has a sequence number, and a transaction saves the previous numbers of its keys. A rollback thus takes
+ * time proportional to the number of keys accessed.
  *
  * <p>Owner: the worker that owns the task.
  */
 public final class Recency {
-    /** Stands for a key that was not there. */
     private static final long ABSENT = -1;
 
     private final int maxKeys;
     private final Map<Bytes, Long> uses = new HashMap<>();
     private final NavigableMap<Long, Bytes> keys = new TreeMap<>();
-    /** The number of the last use of each key before the open transaction used it. */
+    /** Undo log of the open transaction: the previous sequence number of each key it accessed. */
     private Map<Bytes, Long> beforeOpen = new HashMap<>();
-    /** The same for the transaction whose commit is not decided; null if there is none. */
+    /** Undo log of the committing transaction; null if there is none. */
     private @Nullable Map<Bytes, Long> beforeCommitting;
 
     private long nextUse;
 
-    /**
-     * Starts without keys.
-     *
-     * @param maxKeys how many may stay; 0 or more
-     */
+    /** Creates an empty order with a capacity of {@code maxKeys}, which may be 0. */
     public Recency(int maxKeys) {
         if (maxKeys < 0) {
             throw new IllegalArgumentException("at most " + maxKeys + " keys: the number cannot be negative");
@@ -43,12 +38,12 @@ public final class Recency {
         this.maxKeys = maxKeys;
     }
 
-    /** The key was used, and is there. */
+    /** Marks a key as the most recently used, adding it if necessary. */
     public void use(Bytes key) {
         move(key, nextUse++);
     }
 
-    /** The key is not there any more. */
+    /** Removes a key. */
     public void forget(Bytes key) {
         move(key, ABSENT);
     }
@@ -60,7 +55,7 @@ public final class Recency {
         }
     }
 
-    /** Returns the number of the use before. */
+    /** Returns the key's previous sequence number. */
     private long set(Bytes key, long use) {
         Long before = use == ABSENT ? uses.remove(key) : uses.put(key, use);
         if (before != null) {
@@ -72,7 +67,7 @@ public final class Recency {
         return before == null ? ABSENT : before;
     }
 
-    /** Returns the key that has to leave, as there are more than may stay; empty if none has to. */
+    /** Returns the least recently used key if the capacity is exceeded. */
     public Optional<Bytes> excess() {
         return keys.size() > maxKeys ? Optional.of(keys.firstEntry().getValue()) : Optional.empty();
     }
@@ -83,18 +78,18 @@ public final class Recency {
         beforeOpen = new HashMap<>();
     }
 
-    /** The committing transaction is committed. */
+    /** Makes the committing transaction's accesses permanent. */
     public void committed() {
         beforeCommitting = null;
     }
 
-    /** What was used until now is not taken back any more; for a restore. */
+    /** Makes all accesses so far permanent, as after a restore. */
     public void settle() {
         beforeOpen = new HashMap<>();
         beforeCommitting = null;
     }
 
-    /** Both transactions are dropped. */
+    /** Undoes the accesses of the open and committing transactions. */
     public void rollback() {
         beforeOpen.forEach(this::set);
         if (beforeCommitting != null) {
@@ -103,7 +98,7 @@ public final class Recency {
         settle();
     }
 
-    /** The store was emptied. */
+    /** Removes all keys. */
     public void clear() {
         uses.clear();
         keys.clear();

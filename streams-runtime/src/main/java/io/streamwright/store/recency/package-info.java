@@ -1,7 +1,7 @@
 /**
- * Which keys of a store were used last.
+ * The eviction order of LRU stores.
  *
- * <p>Used by the worker that owns the task. Knows no other package.
+ * <p>Used by the worker that owns the task. Uses no other package.
  */
 @NullMarked
 package io.streamwright.store.recency;

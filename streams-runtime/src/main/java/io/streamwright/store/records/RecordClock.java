@@ -5,20 +5,20 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a buffer knows beside its records. Immutable.
+ * The stream time and sequence counter of a join buffer.
  *
- * <p>It lies in the store as an entry of its own, which no changelog has: so it is committed, dropped and found again after a crash
- * together with the records. A restore makes it anew from the places of the records, also of those that have left.
+ * <p>Stored as an unlogged entry of the buffer, so it is committed, rolled back and recovered together with the
+ * records. A restore recomputes it from the changelog keys, including those of tombstones.
  *
- * @param streamTimeMs how far stream time has come; -1 before the first record
- * @param sequence number of the last record
+ * @param streamTimeMs -1 before the first record
+ * @param sequence the sequence number of the last record
  */
 record RecordClock(long streamTimeMs, int sequence) {
 
-    /** Where it lies: behind all records. */
+    /** The store key, which sorts after all records. */
     static final Bytes KEY = Bytes.wrap(new byte[] {(byte) 0xFF});
 
-    /** What a new buffer begins with. */
+    /** The initial state. */
     static final RecordClock FRESH = new RecordClock(-1, 0);
 
     /** Reads a clock; null if there is none. */
@@ -46,7 +46,6 @@ record RecordClock(long streamTimeMs, int sequence) {
         return new RecordClock(streamTimeMs, newSequence);
     }
 
-    /** Returns the number of the next record. */
     int nextSequence() {
         return (sequence + 1) & Integer.MAX_VALUE;
     }

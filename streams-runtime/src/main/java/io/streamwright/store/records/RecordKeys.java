@@ -15,15 +15,15 @@ import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Keys of records that wait, as the changelog has them; and the clock beside them, which it has not. Thread-safe: holds nothing. */
+/** Converts between the entries of a join buffer and changelog records. The {@link RecordClock} is not logged. */
 public final class RecordKeys implements StoreKeys {
 
     private RecordKeys() {}
 
     /**
-     * Returns the keys of a buffer.
+     * Returns the converter for a buffer.
      *
-     * @throws StoreInvariantException if the store holds something else than records that wait
+     * @throws StoreInvariantException if the data was written by another type of store
      */
     public static RecordKeys in(StoreBytes store, String name) {
         if (store.get(RecordClock.KEY) == null) {

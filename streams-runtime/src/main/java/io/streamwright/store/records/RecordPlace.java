@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Where a record lies in a buffer and in its changelog, as in Kafka Streams: a zero, its timestamp in eight bytes, the serialized key, and a
- * number in four bytes that tells records of the same time and key apart. Thread-safe: holds nothing.
+ * Encodes the store and changelog key of a buffered record, as in Kafka Streams: a zero byte, the timestamp (8 bytes),
+ * the serialized key, and a sequence number (4 bytes) that distinguishes records with the same timestamp and key.
  */
 final class RecordPlace {
     private static final byte PREFIX = 0;
@@ -24,7 +24,7 @@ final class RecordPlace {
                 .array());
     }
 
-    /** Returns where records with timestamps in a range lie, both ends inside. */
+    /** Returns the key range for an inclusive range of timestamps. */
     static KeyRange between(long fromMs, long toMs) {
         return new KeyRange(start(fromMs), toMs == Long.MAX_VALUE ? RecordClock.KEY : start(toMs + 1));
     }

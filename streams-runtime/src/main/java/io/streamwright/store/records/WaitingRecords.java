@@ -15,17 +15,15 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records that wait for a join, as its operator sees them. Each is written as an update with a new value alone, as Kafka Streams does.
+ * Buffers stream records during the grace period of a stream-table join. As in Kafka Streams, each is stored as a
+ * {@link BufferedUpdate} with only a new value.
  *
  * <p>Owner: the worker that owns the task.
- *
- * @param <K> the keys
- * @param <V> the values
  */
 public final class WaitingRecords<K, V> extends TypedStore<K, V> implements RecordBuffer<K, V> {
     private final RecordBufferSpec<K, V> spec;
 
-    /** Makes a store that is not open yet. */
+    /** Creates an unopened store. */
     public WaitingRecords(RecordBufferSpec<K, V> spec) {
         super(spec);
         this.spec = spec;
@@ -94,6 +92,5 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
         return true;
     }
 
-    /** Where a record came from. Immutable. */
     private record Origin(String topic, int partition, long offset) implements RecordMetadata {}
 }

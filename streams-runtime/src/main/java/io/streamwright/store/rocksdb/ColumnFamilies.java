@@ -18,14 +18,14 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * An open RocksDB with its column families: one for each store, one for the positions. Those of stores that the task no longer
- * has are opened too, as RocksDB asks for it, and kept as they are.
+ * An open RocksDB with one column family per store and one for the positions. RocksDB requires all families to be
+ * opened, so those of removed stores are opened too and left unchanged.
  *
  * <p>Owner: the worker that owns the task.
  */
 final class ColumnFamilies implements AutoCloseable {
     private static final String POSITIONS = "positions";
-    /** Keeps the names of stores apart from names of ours. */
+    /** Prevents collisions between store names and internal column families. */
     private static final String STORE_PREFIX = "store-";
 
     private final FamilyOptions options;

@@ -11,14 +11,10 @@ import org.rocksdb.DBOptionsInterface;
 import org.rocksdb.MutableDBOptionsInterface;
 import org.rocksdb.Options;
 
-/**
- * The values of all settings that hold for a database as a whole, as far as they can be compared. Immutable.
- *
- * @param values by name
- */
+/** A snapshot of the comparable database-wide RocksDB options, by name. */
 record DatabaseSettings(Map<String, Object> values) {
 
-    /** Returns what options say now. */
+    /** Captures the current values. */
     static DatabaseSettings in(Options options) {
         Map<String, Object> values = new TreeMap<>();
         for (Class<?> type : List.of(DBOptionsInterface.class, MutableDBOptionsInterface.class)) {
@@ -28,7 +24,7 @@ record DatabaseSettings(Map<String, Object> values) {
                 }
             }
         }
-        // Objects, of which there are none before the program sets one.
+        // For object-valued options, only presence is compared.
         values.put("rowCache", options.rowCache() != null);
         values.put("statistics", options.statistics() != null);
         values.put("writeBufferManager", options.writeBufferManager() != null);
@@ -49,7 +45,7 @@ record DatabaseSettings(Map<String, Object> values) {
             throw new IllegalStateException("RocksDB does not let " + getter + " be called", e);
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof UnsatisfiedLinkError) {
-                return ""; // RocksDB declares it in Java alone
+                return ""; // the getter has no native implementation
             }
             throw new IllegalStateException("RocksDB's " + getter + " failed", e.getCause());
         }

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps everybody else out of a task's directory. The system frees it when the process ends, however it ends.
+ * An exclusive lock on a task directory. The operating system releases it when the process exits or crashes.
  *
  * <p>Owner: the worker that owns the task.
  */
@@ -28,9 +28,9 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * Makes the directory if it is not there, and locks it.
+     * Locks the directory, creating it if necessary.
      *
-     * @throws LockException if somebody else has it
+     * @throws LockException if it is already locked
      */
     static DirectoryLock take(TaskId taskId, Path directory) {
         try {
@@ -58,7 +58,7 @@ final class DirectoryLock implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException e) {
-            // The file is closed nevertheless, and the lock with it; what is in it does not matter.
+            // The file is closed and the lock released regardless, and the file's content does not matter.
             LOG.warn("directory={} cannot close the lock file", directory, e);
         }
     }

@@ -6,7 +6,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 
 /**
- * With which settings a database and its column families are opened.
+ * The options for opening a database and its column families.
  *
  * <p>Owner: the worker that owns the task.
  */
@@ -18,10 +18,9 @@ final class FamilyOptions implements AutoCloseable {
     private final Map<String, ColumnFamilyOptions> ofProgram = new HashMap<>();
 
     /**
-     * Starts with the settings of the house.
+     * Creates the default options.
      *
-     * @param writeBufferBytes size of a write buffer
-     * @param configs the application's settings, which may name a setter
+     * @param configs the application's configuration, which may name a config setter
      */
     FamilyOptions(long writeBufferBytes, Map<String, Object> configs) {
         this.program = new ProgramSettings(configs);
@@ -29,7 +28,7 @@ final class FamilyOptions implements AutoCloseable {
         this.house = RocksDbSettings.columnFamily(writeBufferBytes);
     }
 
-    /** Asks the program for the settings of a store. */
+    /** Applies the user's config setter, if any, to a store's column family. */
     void ofProgram(String family, String store) {
         ofProgram.put(family, program.of(store, database, writeBufferBytes));
     }

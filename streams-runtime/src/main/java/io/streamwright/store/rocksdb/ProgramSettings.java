@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings of stores that the program's {@link RocksDBConfigSetter} makes, with what it has to close afterwards.
+ * Applies the user's {@link RocksDBConfigSetter} to each store, and closes the setters with the database.
  *
  * <p>Owner: the worker that owns the task.
  */
@@ -27,14 +27,13 @@ final class ProgramSettings implements AutoCloseable {
     private final Optional<Class<? extends RocksDBConfigSetter>> setterClass;
     private final List<Changed> changed = new ArrayList<>();
 
-    /** What a setter has done to one store. Immutable, but for the options. */
+    /** A setter with the store and options that it configured. */
     private record Changed(String store, RocksDBConfigSetter setter, StoreOptions options) {}
 
     /**
-     * Reads which setter the program wants.
+     * Reads the setter class from the application's configuration.
      *
-     * @param configs the application's settings
-     * @throws ConfigException if the class that they name is none
+     * @throws ConfigException if the class is missing or is not a {@link RocksDBConfigSetter}
      */
     ProgramSettings(Map<String, Object> configs) {
         this.configs = configs;
@@ -60,11 +59,10 @@ final class ProgramSettings implements AutoCloseable {
     }
 
     /**
-     * Returns the settings of a store's column family; the caller closes them.
+     * Returns the options of a store's column family, which the caller must close.
      *
-     * @param store the store's name
-     * @param database the settings of the database, which the setter may look at
-     * @param writeBufferBytes size of a write buffer, if the setter does not change it
+     * @param database the database options, which the setter may read
+     * @param writeBufferBytes the default write buffer size
      */
     ColumnFamilyOptions of(String store, DBOptions database, long writeBufferBytes) {
         if (setterClass.isEmpty()) {
@@ -75,7 +73,7 @@ final class ProgramSettings implements AutoCloseable {
         try (ColumnFamilyOptions house = RocksDbSettings.columnFamily(writeBufferBytes)) {
             options = new StoreOptions(database, house);
         }
-        // Options do not show the table format of what they were made of.
+        // Options does not expose the table format of the options it was built from.
         options.setTableFormatConfig(RocksDbSettings.tableFormat());
         changed.add(new Changed(store, setter, options));
         DatabaseSettings before = DatabaseSettings.in(options);
@@ -116,7 +114,7 @@ final class ProgramSettings implements AutoCloseable {
         }
     }
 
-    /** Lets the setters close what they have made; called once, when the database is closed. */
+    /** Lets the setters release their resources. Called once, when the database is closed. */
     @Override
     public void close() {
         List<Runnable> steps = new ArrayList<>();

@@ -13,9 +13,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Walks over a range of a column family, as of its opening.
+ * A snapshot iterator over a range of a column family.
  *
- * <p>Owner: who opened it.
+ * <p>Owner: the thread that opened it.
  */
 final class RocksDbIterator implements BytesIterator {
     private final RocksDbStore store;
@@ -25,7 +25,7 @@ final class RocksDbIterator implements BytesIterator {
     private final List<Slice> bounds;
 
     private final RocksIterator entries;
-    /** The key it stands on; null behind the last. */
+    /** The current key; null when exhausted. */
     private @Nullable Bytes key;
 
     private RocksDbIterator(
@@ -38,9 +38,9 @@ final class RocksDbIterator implements BytesIterator {
     }
 
     /**
-     * Opens on the first entry.
+     * Opens an iterator positioned at the first entry.
      *
-     * @param options which version of the entries is read; closed with the iterator
+     * @param options selects the snapshot to read; closed with the iterator
      */
     static RocksDbIterator open(
             RocksDbStore store, RocksDB database, ReadOptions options, KeyRange range, boolean forward) {

@@ -12,14 +12,13 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * How RocksDB is set up, and the memory that all its instances of this process share.
- *
- * <p>Thread-safe: what is shared is made once and lives as long as the process.
+ * The default RocksDB options. The block cache and write buffer budget are thread-safe, and shared by all databases for
+ * the lifetime of the process.
  */
 final class RocksDbSettings {
     /** Blocks, indexes, filters and write buffers of all tasks together. */
     private static final long SHARED_CACHE_BYTES = 128L << 20;
-    /** Of these, write buffers; beyond it the biggest one is flushed. */
+    /** The part of the cache for write buffers. Above it, the largest buffer is flushed. */
     private static final long SHARED_WRITE_BUFFER_BYTES = 64L << 20;
 
     /** Room for buffers that wait to be flushed, so that writes do not wait for the disk. */
@@ -46,7 +45,7 @@ final class RocksDbSettings {
 
     private RocksDbSettings() {}
 
-    /** Returns the settings of an instance: all column families go to disk as of the same write. */
+    /** Returns the database options, under which all column families are flushed atomically. */
     static DBOptions database() {
         return new DBOptions()
                 .setCreateIfMissing(true)
@@ -70,7 +69,7 @@ final class RocksDbSettings {
                 .setTableFormatConfig(tableFormat());
     }
 
-    /** Returns the format of files. */
+    /** Returns the SST file options. */
     static BlockBasedTableConfig tableFormat() {
         return new BlockBasedTableConfig()
                 .setBlockCache(CACHE)

@@ -11,9 +11,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
 /**
- * A column family as of one batch. RocksDB lets any thread read while another one writes.
+ * A snapshot of a column family, which can be read while another thread writes.
  *
- * <p>Owner: who took it. To use it after the database was closed would end the process.
+ * <p>Owner: the thread that took it. Using it after the database is closed would crash the JVM.
  */
 final class RocksDbSnapshot implements CommittedSnapshot {
     private final RocksDbStore store;

@@ -236,7 +236,7 @@ final class RocksDbStorage implements CommittedStorage {
         updates.forEach(update -> positions.put(update.store(), update.position()));
     }
 
-    /** Deletes what is in a range: one mark for all of it, and none if it is empty. */
+    /** Deletes a range with a range tombstone, unless it has no entries. */
     private static void drop(WriteBatch batch, RocksDbStore store, KeyRange range) throws RocksDBException {
         try (BytesIterator first = store.iterate(range, true);
                 BytesIterator last = store.iterate(range, false)) {

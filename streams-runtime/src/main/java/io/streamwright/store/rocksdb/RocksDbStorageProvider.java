@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Opens RocksDB for persistent stores. Thread-safe: holds nothing. */
+/** Opens RocksDB for persistent stores. */
 public final class RocksDbStorageProvider implements PersistentStorageProvider {
 
     /** For {@link java.util.ServiceLoader}. */

@@ -20,7 +20,7 @@ import org.rocksdb.Options;
 import org.rocksdb.TableFormatConfig;
 
 /**
- * The settings of one store for a program to change, but for those on which the content of the store and the order of its keys depend.
+ * The options passed to a user's config setter. Ignores changes that would affect the store's content or key order.
  *
  * <p>Owner: the worker that opens the store.
  */
@@ -31,7 +31,7 @@ final class StoreOptions extends Options {
         super(database, family);
     }
 
-    /** Returns which settings were left aside, in the order of the calls. */
+    /** Returns the names of the ignored options, in call order. */
     List<String> refused() {
         return new ArrayList<>(refused);
     }
@@ -79,7 +79,7 @@ final class StoreOptions extends Options {
 
     @Override
     public Options setCompactionStyle(CompactionStyle compactionStyle) {
-        // FIFO deletes what is old.
+        // FIFO compaction deletes old data.
         return compactionStyle == CompactionStyle.FIFO
                 ? refuse("compactionStyle=FIFO")
                 : super.setCompactionStyle(compactionStyle);

@@ -7,12 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What is kept for each store beside its entries. Immutable.
+ * The metadata persisted with each store's entries.
  *
  * <p>In bytes: format (1), value layout (1), position (8), the changelog partition as text.
  *
- * @param position next changelog offset that is not among the entries; negative without a changelog
- * @param valueLayout how values are laid out
+ * @param position the first changelog offset not in the store; negative without a changelog
  * @param changelog the partition that the position belongs to; empty without a changelog
  */
 record StorePosition(long position, ValueLayout valueLayout, String changelog) {
@@ -23,7 +22,7 @@ record StorePosition(long position, ValueLayout valueLayout, String changelog) {
         return new StorePosition(position, store.valueLayout(), changelogOf(store));
     }
 
-    /** Returns how a store's changelog is written down. */
+    /** Returns the persisted name of a store's changelog partition. */
     static String changelogOf(StoreLayout store) {
         return store.changelog().map(Object::toString).orElse("");
     }
@@ -51,7 +50,7 @@ record StorePosition(long position, ValueLayout valueLayout, String changelog) {
                 position, layout, StandardCharsets.UTF_8.decode(buffer).toString());
     }
 
-    /** Written to disk: never changes. */
+    /** These ids are persisted and must not change. */
     private static byte idOf(ValueLayout layout) {
         return switch (layout) {
             case PLAIN -> 0;

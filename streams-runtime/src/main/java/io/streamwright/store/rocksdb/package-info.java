@@ -1,8 +1,8 @@
 /**
- * Committed state on disk: one RocksDB for each task, a column family for each store.
+ * Committed state on disk: one RocksDB per task, with one column family per store.
  *
- * <p>Run by the worker that owns the task. Beside the embedded log's storage the only package that sees RocksDB. Knows nothing of
- * transactions: whatever is written here is committed.
+ * <p>Run by the worker that owns the task. Only this package and the embedded log's storage use RocksDB. Unaware of
+ * transactions: all data written here is already committed.
  */
 @NullMarked
 package io.streamwright.store.rocksdb;

@@ -3,10 +3,9 @@ package io.streamwright.store.versioned;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of a key that can be read. Immutable.
+ * One serialized, non-tombstone version of a key.
  *
- * @param value serialized value
- * @param timestampMs from when on it holds
- * @param validToMs from when on it holds no longer; null if it is the newest, or if that was not asked for
+ * @param timestampMs the inclusive start of its validity
+ * @param validToMs the exclusive end; null for the latest version, or if the end was not requested
  */
 record Version(byte[] value, long timestampMs, @Nullable Long validToMs) {}

@@ -15,8 +15,8 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a supplier of versioned stores makes for a program's own tests: a versioned store with values as bytes, each behind its
- * timestamp. What a key-value store can do without a time for it, it refuses.
+ * The bytes store that a versioned store supplier returns, for users' tests. Returned values are prefixed with their
+ * timestamp. Range scans and writes without a timestamp are unsupported.
  *
  * <p>Owner: the worker that owns the task.
  */

@@ -5,20 +5,20 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a versioned store knows beside its versions. Immutable.
+ * The metadata of a versioned store.
  *
- * <p>It lies in the store as an entry of its own, which no changelog has: so it is committed, dropped and found again after a crash
- * together with the versions. A restore makes it anew from the changelog.
+ * <p>Stored as an unlogged entry, so it is committed, rolled back and recovered together with the versions. A restore
+ * recomputes it from the changelog.
  *
- * @param observedMs the highest timestamp that was put, held back by the watermark; -1 before the first
- * @param expiredMs no moment before this one waits to be taken note of, see {@link VersionedLayout}
+ * @param observedMs the highest timestamp written, held back by the watermark; -1 before the first write
+ * @param expiredMs expiry has processed all time index entries before this time; see {@link VersionedLayout}
  */
 record VersionedHeader(long observedMs, long expiredMs) {
 
-    /** Where it lies: behind all versions. */
+    /** The store key, which sorts after all versions. */
     static final Bytes KEY = Bytes.wrap(new byte[] {(byte) 0xFF});
 
-    /** What a new store begins with. */
+    /** The header of a new store. */
     static final VersionedHeader FRESH = new VersionedHeader(-1, 0);
 
     /** Reads a header; null if there is none. */

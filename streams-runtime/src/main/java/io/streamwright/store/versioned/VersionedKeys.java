@@ -17,16 +17,17 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys of versions. The changelog has a record for each version, dated with its timestamp, as that of Kafka Streams has. Immutable.
+ * Converts between the entries of a versioned store and changelog records. As in Kafka Streams, each version is one
+ * record with the version's timestamp.
  *
- * @param supplier says how long versions are kept
+ * @param supplier provides the history retention
  */
 public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys {
 
     /**
-     * Returns the keys of a store.
+     * Returns the converter for a store.
      *
-     * @throws StoreInvariantException if the store holds something else than versions
+     * @throws StoreInvariantException if the data was written by another type of store
      */
     public static VersionedKeys in(StoreBytes store, BuiltInVersionedStore supplier) {
         if (store.get(VersionedHeader.KEY) == null) {
@@ -41,7 +42,7 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
         return new VersionedKeys(supplier);
     }
 
-    /** Leaves out what is let go: the changelog's compaction does that on its own. */
+    /** Does not log the removal of expired versions, which is left to log compaction. */
     @Override
     public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
         byte[] stored = write.value();
@@ -54,7 +55,7 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
                 VersionedLayout.timestampOf(write.key()));
     }
 
-    /** Nothing: puts let go what is left behind. */
+    /** Returns empty, since puts remove expired versions incrementally. */
     @Override
     public Optional<KeyRange> leftBehind(TransactionalStore store) {
         return Optional.empty();

@@ -7,20 +7,20 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How versions lie in a store. Thread-safe: holds nothing.
+ * The storage format of a versioned store.
  *
  * <pre>
- * version:  1, length of the key (4), key, timestamp (8)  →  1, value   or   0 for a deletion
- * moment:   2, timestamp (8), key                         →  nothing
+ * version: 1, key length (4), key, timestamp (8) → 1, value; or 0 for a tombstone
+ * moment:  2, timestamp (8), key                 → empty
  * </pre>
  *
- * <p>All versions of a key lie together in the order of time. There is a moment for each version, all in the order of time: when it is
- * behind the history retention, what the key had before it is no longer needed.
+ * <p>The versions of a key are adjacent and sorted by time. Each version also has an entry in a time index, called a
+ * moment. Once a moment is older than the history retention, the key's earlier versions can be removed.
  *
- * <p>Numbers are big-endian and not negative, so that bytes are in their order.
+ * <p>Numbers are big-endian and non-negative, so byte order matches numeric order.
  */
 final class VersionedLayout {
-    /** What is stored for a moment. */
+    /** The value of a time index entry. */
     static final byte[] NOTHING = new byte[0];
 
     private static final byte VERSION = 1;
@@ -32,7 +32,7 @@ final class VersionedLayout {
 
     private VersionedLayout() {}
 
-    /** Returns where a version lies. */
+    /** Returns the store key of a version. */
     static Bytes version(byte[] key, long timestampMs) {
         return Bytes.wrap(ByteBuffer.allocate(VERSION_KEY_START + key.length + Long.BYTES)
                 .put(VERSION)
@@ -42,12 +42,12 @@ final class VersionedLayout {
                 .array());
     }
 
-    /** Returns where the versions of a key with timestamps in a range lie, both ends inside. */
+    /** Returns the store keys of a key's versions in an inclusive range of timestamps. */
     static KeyRange versions(byte[] key, long fromMs, long toMs) {
         return KeyRange.closed(version(key, fromMs), version(key, toMs));
     }
 
-    /** Returns whether a version is stored there. */
+    /** Returns whether a store key belongs to a version. */
     static boolean isVersion(Bytes stored) {
         return stored.get()[0] == VERSION;
     }
@@ -82,7 +82,7 @@ final class VersionedLayout {
         return isDeletion(stored) ? null : Arrays.copyOfRange(stored, 1, stored.length);
     }
 
-    /** Returns where a moment lies. */
+    /** Returns the store key of a time index entry. */
     static Bytes moment(long timestampMs, byte[] key) {
         return Bytes.wrap(ByteBuffer.allocate(MOMENT_KEY_START + key.length)
                 .put(MOMENT)
@@ -91,17 +91,17 @@ final class VersionedLayout {
                 .array());
     }
 
-    /** Returns where the moments of a stretch of time lie, the end outside. */
+    /** Returns the time index range for {@code [startMs, endMs)}. */
     static KeyRange moments(long startMs, long endMs) {
         return new KeyRange(moment(startMs, NOTHING), moment(endMs, NOTHING));
     }
 
-    /** Returns the time of a moment. */
+    /** Returns the timestamp of a time index entry. */
     static long timeOf(Bytes moment) {
         return ByteBuffer.wrap(moment.get()).getLong(1);
     }
 
-    /** Returns the key of a moment. */
+    /** Returns the record key of a time index entry. */
     static byte[] keyOfMoment(Bytes moment) {
         return Arrays.copyOfRange(moment.get(), MOMENT_KEY_START, moment.get().length);
     }

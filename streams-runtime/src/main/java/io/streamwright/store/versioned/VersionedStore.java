@@ -24,12 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A versioned store as processors see it (KIP-889).
+ * The versioned store that processors use (KIP-889).
  *
  * <p>Owner: the worker that owns the task.
- *
- * @param <K> the keys
- * @param <V> the values
  */
 public final class VersionedStore<K, V> extends TypedStore<K, V>
         implements VersionedKeyValueStore<K, V>, VersionHistory<K, V>, TableStore<K, V> {
@@ -39,9 +36,9 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     private final BuiltInVersionedStore supplier;
 
     /**
-     * Makes a store that is not open yet.
+     * Creates an unopened store.
      *
-     * @throws IllegalArgumentException if it is asked of a supplier of the program's
+     * @throws IllegalArgumentException if the supplier is not built-in
      */
     public VersionedStore(VersionedStoreSpec<K, V> spec) {
         super(spec);
@@ -155,7 +152,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
 
             @Override
             public void close() {
-                // holds nothing
+                // nothing to release
             }
         };
     }

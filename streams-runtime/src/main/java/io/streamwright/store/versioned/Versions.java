@@ -19,29 +19,29 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions in one store, in bytes.
+ * Implements a versioned store on serialized entries.
  *
- * <h2>What is let go, and when</h2>
+ * <h2>Expiry</h2>
  *
- * <p>The horizon is the store's time less the history retention. Nothing is put behind it, and a reader who asks for a time behind it
- * gets the newest version or none. So of each key, what came before the last version at the horizon can be let go, and that version too
- * if it is a deletion. Each put takes note of a few moments that the horizon has passed, in their order, a few more than it adds: the
- * work is spread evenly and belongs to the transaction as any other write does. As all earlier moments of a key were noted before, at
- * most one version is left that is older than the moment at hand. Moments of the open transaction wait for the next: a deletion must
- * be in the changelog before it is let go.
+ * <p>The horizon is the store's stream time minus the history retention. Older writes are rejected, and older reads
+ * return the latest version or nothing. For each key, all versions before the one valid at the horizon can therefore be
+ * removed, and that one too if it is a tombstone.
  *
- * <h2>Why the newest version is written again</h2>
+ * <p>Each put processes the oldest expired time index entries, more than it adds, so the work is spread evenly and is
+ * part of the transaction. Since they are processed in order, a key has at most one version older than the current
+ * entry. Entries of the open transaction are deferred, because a tombstone must reach the changelog before its removal.
  *
- * <p>The changelog is compacted by key: behind the compaction lag, the last record of a key is all that stays. After a version that came
- * out of order, the newest version is therefore written once more, so that what stays is the newest.
+ * <h2>Out-of-order writes</h2>
+ *
+ * <p>After the compaction lag, the changelog keeps only the last record of each key. An out-of-order write therefore
+ * rewrites the latest version, so that it survives compaction.
  *
  * <p>Owner: the worker that owns the task.
  *
- * @param bytes where they lie
- * @param supplier says how long they are kept
+ * @param supplier provides the history retention
  */
 record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
-    /** How many moments a put takes note of; it adds one. */
+    /** Maximum number of expired time index entries that a put processes. Each put adds one entry. */
     private static final int MOMENTS_PER_PUT = 2;
 
     /** The changelog header of a version that was ahead of the watermark, so that a restore keeps the same history. */
@@ -56,7 +56,7 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
         return header.observedMs() - supplier.historyRetentionMs();
     }
 
-    /** Returns whether a version with this timestamp would be put. */
+    /** Returns whether a write with this timestamp is within the history retention. */
     boolean takes(long timestampMs) {
         return timestampMs >= horizonMs(header());
     }
@@ -120,7 +120,7 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
         return bytes.nearest(VersionedLayout.versions(key, 0, Long.MAX_VALUE), false);
     }
 
-    /** Lets go what the horizon has left behind, step by step; returns how far that is. */
+    /** Removes a few expired versions, and returns the header with the updated expiry progress. */
     private VersionedHeader expired(VersionedHeader header) {
         long dueMs = Math.max(0, horizonMs(header)) / supplier.segmentIntervalMs() * supplier.segmentIntervalMs();
         VersionedHeader reached = header;
@@ -162,7 +162,7 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
         return newest == null ? null : version(newest, null);
     }
 
-    /** Returns the version that holds at a time, without its end; null if there is none, or none is known any more. */
+    /** Returns the version valid at a time, without its end; null if there is none or it has expired. */
     @Nullable
     Version asOf(byte[] key, long timeMs) {
         if (timeMs < horizonMs(header())) {
@@ -174,7 +174,7 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
         return found == null ? null : version(found, null);
     }
 
-    /** Returns the versions that hold at some time in a range, both ends inside, in the order of time. */
+    /** Returns the versions valid at any time in an inclusive range, oldest first. */
     List<Version> between(byte[] key, long fromMs, long toMs) {
         long horizonMs = horizonMs(header());
         if (toMs < Math.max(0, horizonMs) || toMs < fromMs) {

@@ -5,11 +5,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store said, and when. Immutable.
+ * A query result with the input position that it reflects.
  *
- * @param value what was asked for
- * @param consumed by input partition of the task, the offset before which everything has taken effect on the answer
- * @param <R> what was asked for
+ * @param consumed for each input partition of the task, the first offset not reflected in the result
  */
 public record Answer<R extends @Nullable Object>(R value, Map<TopicPartition, Long> consumed) {
     public Answer {

@@ -1,14 +1,14 @@
 package io.streamwright.store.view;
 
 /**
- * How far a store is restored. Immutable.
+ * The restore progress of a store.
  *
- * @param position next offset of its changelog that it misses
- * @param endOffset where it is complete
+ * @param position the next changelog offset to restore
+ * @param endOffset the offset at which the restore is complete
  */
 public record Catchup(long position, long endOffset) {
 
-    /** Returns how many offsets it misses. */
+    /** Returns the number of offsets left to restore. */
     public long missing() {
         return Math.max(0, endOffset - position);
     }

@@ -46,7 +46,7 @@ final class FollowedStore implements StoreBytes {
     @Override
     public StoreIterator iterate(KeyRange range, boolean forward) {
         check();
-        // Who writes cannot have this iterator copy what it misses before the entries change.
+        // The writer cannot detach this iterator before a commit, so it must be a snapshot.
         BytesIterator entries = committed.hasSnapshotIterators()
                 ? committed.iterate(range, forward)
                 : committed.snapshot().iterate(range, forward);
@@ -80,13 +80,12 @@ final class FollowedStore implements StoreBytes {
                 "store " + name + " is global: tasks read it, and only the processor that was added with it may write");
     }
 
-    /** Not asked for, as nothing is written. */
+    /** Unsupported, since only writes need a timestamp. */
     @Override
     public long currentTimestamp() {
         throw new UnsupportedOperationException("store " + name + " has no record in work: it is only read here");
     }
 
-    /** Nothing of it is not committed. */
     @Override
     public long uncommittedBytes() {
         return 0;
@@ -102,13 +101,13 @@ final class FollowedStore implements StoreBytes {
         return closed;
     }
 
-    /** The storage is about to be closed: releases what iterators hold that are still open. */
+    /** Closes this view and its open iterators. Called before the storage is closed. */
     void shut() {
         closed = true;
         List.copyOf(iterators).forEach(Walk::close);
     }
 
-    /** Walks over entries until it is closed. Owner: as the store. */
+    /** An iterator that is tracked until it is closed. Confined to the reading thread. */
     private final class Walk implements StoreIterator {
         private final BytesIterator entries;
         private boolean ended;

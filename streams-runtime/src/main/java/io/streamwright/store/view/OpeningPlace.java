@@ -2,9 +2,9 @@ package io.streamwright.store.view;
 
 import java.util.Set;
 
-/** Finds the line of the program that asks. Thread-safe: holds nothing. */
+/** Finds the call site that is opening an iterator, for leak warnings. */
 public final class OpeningPlace {
-    /** What lies between the program and a store. */
+    /** The packages whose stack frames are skipped. */
     private static final Set<String> OURS = Set.of(
             "io.streamwright.store",
             "io.streamwright.store.view",

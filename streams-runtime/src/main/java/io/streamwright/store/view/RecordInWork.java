@@ -3,19 +3,19 @@ package io.streamwright.store.view;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
-/** What stores know of the record that is processed when they are written. Owner: the worker that owns the task. */
+/** Gives stores access to the record being processed. Called by the worker that owns the task. */
 @FunctionalInterface
 public interface RecordInWork {
 
-    /** Returns its date, in milliseconds since the epoch; -1 before the first. */
+    /** Returns the record's timestamp in ms since the epoch; -1 before the first record. */
     long timestamp();
 
-    /** Returns its headers, not to be changed; empty where no record is at work. */
+    /** Returns the record's headers, which must not be modified; empty if there is no current record. */
     default Headers headers() {
         return new RecordHeaders();
     }
 
-    /** Returns how much to subtract from its timestamp before that may expire older state. */
+    /** Returns the amount to subtract from the record's timestamp when using it to expire state. */
     default long leadMs() {
         return 0;
     }

@@ -11,9 +11,9 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The serialized entries that a store with serdes stands on: those of the task's transaction, or of one commit.
+ * The serialized entries underlying a typed store: either the task's transactional state or a committed view.
  *
- * <p>Owner: the worker that owns the task, or the thread that asks.
+ * <p>Owner: the worker that owns the task, or the querying thread.
  */
 public interface StoreBytes {
 
@@ -23,30 +23,30 @@ public interface StoreBytes {
     /**
      * Sets the value of a key; null deletes it.
      *
-     * @throws UnsupportedOperationException if this is there to be read
+     * @throws UnsupportedOperationException if the store is read-only
      */
     void put(Bytes key, byte @Nullable [] value);
 
     /**
-     * The same, for a store with headers.
+     * Sets or deletes a key in a store with headers.
      *
-     * @param headersOfDeletion what the changelog record has if the key is deleted; those of a value lie before the value
+     * @param headersOfDeletion the headers of the changelog tombstone; a non-null value contains its own headers
      */
     default void put(Bytes key, byte @Nullable [] value, Header[] headersOfDeletion) {
         put(key, value);
     }
 
     /**
-     * Refuses a write that may turn out to change nothing.
+     * Checks that writes are allowed, for operations that may end up writing nothing.
      *
-     * @throws UnsupportedOperationException if this is there to be read
+     * @throws UnsupportedOperationException if the store is read-only
      */
     void requireWritable();
 
-    /** Opens an iterator that sees the entries as they are now. */
+    /** Opens a snapshot iterator. */
     StoreIterator iterate(KeyRange range, boolean forward);
 
-    /** Returns the first entry in a range, or the last; null if the range is empty. */
+    /** Returns the first entry of a range in iteration order; null if there is none. */
     default @Nullable KeyValue<Bytes, byte[]> nearest(KeyRange range, boolean forward) {
         try (StoreIterator entries = iterate(range, forward)) {
             return entries.isValid() ? KeyValue.pair(entries.key(), entries.value()) : null;
@@ -58,24 +58,22 @@ public interface StoreBytes {
         return false;
     }
 
-    /** Returns about how many entries there are. */
     long approximateEntries();
 
-    /** Returns the date of the record in work, as changelog records of plain values have it. */
+    /** Returns the current record's timestamp, which is used for the changelog records of plain values. */
     long currentTimestamp();
 
-    /** Returns a copy of the headers of the record in work; none where nothing is written. */
+    /** Returns a copy of the current record's headers; empty for a read-only store. */
     default Headers currentHeaders() {
         return new RecordHeaders();
     }
 
-    /** Returns about how much memory is taken by what is not committed. */
+    /** Returns the estimated heap usage of uncommitted writes. */
     long uncommittedBytes();
 
-    /** Returns by input partition of the task the offset before which everything committed has taken effect on the entries. */
+    /** Returns, for each input partition, the first offset not reflected in the committed entries. */
     Map<TopicPartition, Long> consumed();
 
-    /** Returns whether the store was closed. */
     boolean isClosed();
 
     /** See {@link RecordInWork#leadMs}. */

@@ -3,12 +3,11 @@ package io.streamwright.store.view;
 import io.streamwright.store.committed.BytesIterator;
 
 /**
- * Walks over serialized entries and knows whether it may go on. What it holds is released with the store at the latest.
+ * An iterator over serialized entries that is released, at the latest, when its store closes.
  *
- * <p>Owner: who opened it.
+ * <p>Owner: the thread that opened it.
  */
 public interface StoreIterator extends BytesIterator {
 
-    /** Returns whether it was closed. */
     boolean isClosed();
 }

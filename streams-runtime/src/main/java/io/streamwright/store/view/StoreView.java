@@ -14,10 +14,10 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One store as of one commit, for the time of one question and of the iterators that answer it.
+ * A snapshot of one store that lives as long as one query and the iterators it returns.
  *
- * <p>Thread-safe: the asking thread reads, the worker may shut it at any time. One monitor stands around each single step of reading, so
- * nothing is read of a storage that is closed, which would end the process.
+ * <p>Thread-safe: the querying thread reads, and the worker may shut the view at any time. Every read holds the
+ * monitor, because reading a closed storage would crash the JVM.
  */
 final class StoreView implements StoreBytes, AutoCloseable {
     private final TaskId task;
@@ -26,21 +26,19 @@ final class StoreView implements StoreBytes, AutoCloseable {
     private final Map<TopicPartition, Long> consumed;
     private final Consumer<StoreView> onRelease;
     private final Set<ViewIterator> iterators = new LinkedHashSet<>();
-    /** Ended by {@link #close}. */
+    /** True until {@link #close} ends the query. */
     private boolean asking = true;
-    /** Nothing is held any more. */
+    /** Whether the snapshot has been closed. */
     private boolean released;
     /** The task was closed. */
     private boolean shut;
 
     /**
-     * Makes a view.
+     * Creates a view.
      *
-     * @param task whose it is
-     * @param store the store's name
-     * @param snapshot what it shows; closed with it
-     * @param consumed the offsets that belong to it
-     * @param onRelease told once when nothing is held any more
+     * @param snapshot closed when the view is released
+     * @param consumed the input offsets that the snapshot reflects
+     * @param onRelease called once, when the query has ended and its iterators are closed
      */
     StoreView(
             TaskId task,
@@ -80,7 +78,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
         return consumed;
     }
 
-    /** Throws unless there is something to read. */
+    /** Throws if the task was closed or the snapshot released. */
     void requireUsable() {
         if (shut) {
             throw new StateStoreMigratedException(
@@ -99,7 +97,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
         return store;
     }
 
-    /** The question failed: what it has opened is released with it. */
+    /** Closes the iterators of a failed query. */
     void abandon() {
         List<ViewIterator> opened;
         synchronized (this) {
@@ -108,7 +106,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
         opened.forEach(ViewIterator::close);
     }
 
-    /** The question is answered; iterators may go on. */
+    /** Ends the query. Open iterators remain usable. */
     @Override
     public void close() {
         synchronized (this) {
@@ -140,9 +138,9 @@ final class StoreView implements StoreBytes, AutoCloseable {
     }
 
     /**
-     * The storage is about to be closed: releases everything, whoever reads.
+     * Releases the snapshot and all iterators, even those in use. Called before the storage is closed.
      *
-     * @return where each iterator was opened that is still open
+     * @return the call sites of the iterators that were still open
      */
     synchronized List<String> shut() {
         shut = true;
@@ -155,7 +153,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
         return forgotten;
     }
 
-    /** Returns whether iterators are released already; asked under the monitor. */
+    /** Returns whether {@link #shut()} has released the iterators. The caller must hold the monitor. */
     boolean isShut() {
         return shut;
     }
@@ -174,19 +172,18 @@ final class StoreView implements StoreBytes, AutoCloseable {
         throw new UnsupportedOperationException(what() + " can only be read by a query; processors write to it");
     }
 
-    /** Not asked for, as nothing is written. */
+    /** Unsupported, since only writes need a timestamp. */
     @Override
     public long currentTimestamp() {
         throw new UnsupportedOperationException(what() + " has no record in work: it is read by a query");
     }
 
-    /** A commit holds nothing that is not committed. */
     @Override
     public long uncommittedBytes() {
         return 0;
     }
 
-    /** Whoever reads is told why by {@link #requireUsable}. */
+    /** Always returns false, so that readers get the more specific exception of {@link #requireUsable}. */
     @Override
     public boolean isClosed() {
         return false;

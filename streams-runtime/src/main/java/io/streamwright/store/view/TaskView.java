@@ -19,11 +19,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed content of one task's stores, for whoever asks.
+ * Exposes the committed content of one task's stores to queries.
  *
- * <p>Thread-safe. The worker changes committed entries under the write lock, once for each commit and never for a record; a question
- * takes its snapshot under the read lock, and reads without it. So a snapshot lies between two commits, and so do the offsets that come
- * with the answer.
+ * <p>Thread-safe. The worker takes the write lock once per commit, never per record. A query takes a snapshot under the
+ * read lock and reads it without the lock, so the result and its offsets reflect the same commit.
  */
 public final class TaskView {
     private final TaskId task;
@@ -42,11 +41,11 @@ public final class TaskView {
     }
 
     private enum Standing {
-        /** Nobody has looked yet what the stores miss. Ended by that. */
+        /** The stores have not been compared with their changelogs yet. */
         OPENING,
-        /** Some stores do not have all that is committed. Ended when they are restored. */
+        /** Some stores are restoring. */
         BEHIND,
-        /** The stores are what the last commit made them. Ended when they have to be restored, or by closing. */
+        /** The stores reflect the last commit. Ends when they need restoring or the task closes. */
         CURRENT,
         /** Nothing can be read any more. */
         CLOSED
@@ -63,7 +62,7 @@ public final class TaskView {
 
     // ---- called by the worker
 
-    /** Adds a store, before anybody can ask. */
+    /** Adds a store. Must be called before the view is available to queries. */
     public void add(ViewedStore store) {
         stores.put(store.name(), store);
     }
@@ -79,10 +78,10 @@ public final class TaskView {
     }
 
     /**
-     * Makes a commit visible, as a whole.
+     * Makes a commit visible atomically.
      *
-     * @param nextConsumed by input partition, the offset before which everything is committed
-     * @param change changes the committed entries
+     * @param nextConsumed the committed offset of each input partition
+     * @param change updates the committed entries
      */
     public void commit(Map<TopicPartition, Long> nextConsumed, Runnable change) {
         Map<TopicPartition, Long> next = Map.copyOf(nextConsumed);
@@ -92,24 +91,24 @@ public final class TaskView {
         });
     }
 
-    /** The stores are about to be brought to what is committed with these input offsets; see {@link #caughtUp}. */
+    /** Sets the committed input offsets that the stores will reflect after {@link #caughtUp}. */
     public void catchUpTo(Map<TopicPartition, Long> committed) {
         Map<TopicPartition, Long> next = Map.copyOf(committed);
         write(() -> wanted = next);
     }
 
-    /** A store is not complete: until {@link #caughtUp}, only who does not mind old values is answered. */
+    /** Records a store's restore progress. Until {@link #caughtUp}, only queries that allow stale data succeed. */
     public void restoring(String store, Catchup progress) {
         restoring.put(store, progress);
         write(() -> become(Standing.BEHIND));
     }
 
-    /** A store is complete. */
+    /** Marks a store as restored. */
     public void restored(String store) {
         restoring.remove(store);
     }
 
-    /** All stores are complete. */
+    /** Marks all stores as restored. */
     public void caughtUp() {
         restoring.clear();
         write(() -> {
@@ -123,13 +122,13 @@ public final class TaskView {
     }
 
     /**
-     * Refuses questions from now on, and releases what iterators hold that are still open.
+     * Rejects further queries and releases open iterators.
      *
-     * @return where they were opened, by store
+     * @return the call sites of those iterators, by store
      */
     public Map<String, List<String>> close() {
         write(() -> standing = Standing.CLOSED);
-        // Nobody can add a view any more.
+        // No view can be added from here on.
         Map<String, List<String>> forgotten = new TreeMap<>();
         for (StoreView view : views) {
             List<String> places = view.shut();
@@ -146,12 +145,12 @@ public final class TaskView {
 
     // ---- called by any thread
 
-    /** Returns what is not restored yet, by store; empty if nothing is known to be missing. */
+    /** Returns the progress of the stores that are known to be restoring, by name. */
     public Map<String, Catchup> restoring() {
         return Map.copyOf(restoring);
     }
 
-    /** Returns whether the stores are what the last commit made them, and can be read. */
+    /** Returns whether the stores are open and reflect the last commit. */
     public boolean isCurrent() {
         lock.readLock().lock();
         try {
@@ -171,7 +170,7 @@ public final class TaskView {
         }
     }
 
-    /** Returns by input partition the offset before which everything is committed; a partition never committed is missing. */
+    /** Returns the committed input offsets, omitting partitions that have none. */
     public Map<TopicPartition, Long> consumed() {
         lock.readLock().lock();
         try {
@@ -182,10 +181,10 @@ public final class TaskView {
     }
 
     /**
-     * Returns the entries of a store for another loop of the application, the first thread that reads them: always those of the last
-     * commit. No loop may be reading when this is closed.
+     * Returns a read-only view of a store's latest commit, confined to the first thread that reads it. That thread must
+     * stop reading before {@link #close} is called.
      *
-     * @param store one that was added
+     * @param store a store passed to {@link #add}
      */
     public StoreBytes follow(ViewedStore store) {
         FollowedStore bytes = new FollowedStore(store.name(), store.committed(), this::consumed);
@@ -199,14 +198,13 @@ public final class TaskView {
     }
 
     /**
-     * Asks a store, as of one commit.
+     * Runs a query on a committed snapshot of a store.
      *
-     * @param store its name
-     * @param stale whether a store that is being restored may answer, too, which shows it somewhere between two commits
-     * @param question looks into the store, which is good for that call only; iterators that it returns go on to see the same commit,
-     *     and have to be closed
-     * @throws StateStoreRestoringException if the task's stores are not complete, and the store may not answer before they are
-     * @throws StreamsRebalancingException if the task is being opened, and the store may not answer before it is
+     * @param stale whether to allow a store that is opening or restoring, which may reflect part of a transaction
+     * @param question the query. Its store argument is valid only during the call; iterators that it returns keep the
+     *     snapshot and must be closed
+     * @throws StateStoreRestoringException if the task is restoring and {@code stale} is false
+     * @throws StreamsRebalancingException if the task is opening and {@code stale} is false
      * @throws StateStoreMigratedException if the task was closed
      */
     public <R extends @Nullable Object> Answer<R> ask(

@@ -4,9 +4,9 @@ import io.streamwright.store.committed.BytesIterator;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Walks over committed entries for a query.
+ * Iterates over committed entries for a query.
  *
- * <p>Thread-safe: each step is taken under the monitor of the view, which may release it at any time.
+ * <p>Thread-safe: each call holds the monitor of the view, which may release the iterator at any time.
  */
 final class ViewIterator implements StoreIterator {
     private final StoreView view;
@@ -20,7 +20,7 @@ final class ViewIterator implements StoreIterator {
         this.openedAt = openedAt;
     }
 
-    /** Returns the place in the program. */
+    /** Returns the call site that opened this iterator. */
     String openedAt() {
         return openedAt;
     }
@@ -85,7 +85,7 @@ final class ViewIterator implements StoreIterator {
         view.closed(this);
     }
 
-    /** Gives up what it holds, under the view's monitor. */
+    /** Closes the underlying iterator. The caller must hold the view's monitor. */
     void release() {
         entries.close();
     }

@@ -7,12 +7,10 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A store of a task that may be asked. Immutable.
+ * A queryable store of a task.
  *
- * @param name its name
- * @param changelog where it is restored from; empty if logging is off
- * @param committed its committed entries
- * @param typed puts a store of its kind, with its serdes, over some entries; called by any thread
+ * @param changelog the partition that the store is restored from; empty if logging is disabled
+ * @param typed wraps serialized entries in the store's type and serdes; called by any thread
  */
 public record ViewedStore(
         String name,

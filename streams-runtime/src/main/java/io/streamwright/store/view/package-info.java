@@ -1,8 +1,9 @@
 /**
- * The committed content of a task's stores, as threads other than its worker read it.
+ * Read access to a task's committed state from threads other than its worker.
  *
- * <p>A query never waits for the worker, and the worker waits for a query only while that takes its snapshot, which it does between two
- * commits. The worker commits and closes here; any thread asks. May use {@code store.committed} and the public packages.
+ * <p>Queries never wait for record processing, and the worker waits for a query only while it takes a snapshot between
+ * two commits. The worker commits and closes; any thread may query. May use {@code store.committed} and the public
+ * packages.
  */
 @NullMarked
 package io.streamwright.store.view;

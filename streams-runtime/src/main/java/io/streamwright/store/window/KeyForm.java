@@ -1,8 +1,8 @@
 package io.streamwright.store.window;
 
-/** How changelogs write a key in a window, of which one time decides how long the window is kept. */
+/** The changelog key formats of windows and sessions. */
 public enum KeyForm {
-    /** See {@link WindowKey}; windows are kept by their starts. */
+    /** The {@link WindowKey} format. Retention applies to the window start. */
     WINDOW(0, WindowKey.SUFFIX_BYTES) {
         @Override
         public long timeOf(byte[] key) {
@@ -25,7 +25,7 @@ public enum KeyForm {
         }
     },
 
-    /** See {@link SessionKey}; sessions are kept by their ends. */
+    /** The {@link SessionKey} format. Retention applies to the session end. */
     SESSION(1, SessionKey.SUFFIX_BYTES) {
         @Override
         public long timeOf(byte[] key) {
@@ -56,7 +56,7 @@ public enum KeyForm {
         this.suffixBytes = suffixBytes;
     }
 
-    /** Returns the number by which stores know it. */
+    /** Returns the id persisted in the store header. */
     int code() {
         return code;
     }
@@ -66,15 +66,15 @@ public enum KeyForm {
         return suffixBytes;
     }
 
-    /** Returns the time by which the window is kept; works on stored keys too, as they end alike. */
+    /** Returns the time to which retention applies. Also accepts store keys, which have the same suffix. */
     public abstract long timeOf(byte[] key);
 
-    /** Returns the number that tells values of the same window apart; works on stored keys too. */
+    /** Returns the sequence number that distinguishes duplicates. Also accepts store keys. */
     public abstract int sequenceOf(byte[] key);
 
-    /** Returns the first key of a time. */
+    /** Returns the lowest changelog key with this record key and time. */
     abstract byte[] lowest(byte[] key, long timeMs);
 
-    /** Returns the last key of a time. */
+    /** Returns the highest changelog key with this record key and time. */
     abstract byte[] highest(byte[] key, long timeMs);
 }

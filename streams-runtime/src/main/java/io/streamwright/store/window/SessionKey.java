@@ -3,16 +3,16 @@ package io.streamwright.store.window;
 import java.nio.ByteBuffer;
 
 /**
- * The key of a session as changelogs have it, which is that of Kafka Streams: the serialized key, then end and start of the session in
- * eight bytes each, big-endian. Thread-safe: holds nothing.
+ * Encodes the changelog key of a session, as in Kafka Streams: the serialized key, the session end and the session
+ * start (8 bytes each, big-endian).
  */
 public final class SessionKey {
-    /** What follows the serialized key. */
+    /** Number of bytes after the serialized key. */
     static final int SUFFIX_BYTES = 2 * Long.BYTES;
 
     private SessionKey() {}
 
-    /** Returns the bytes of a key. */
+    /** Encodes a changelog key. */
     public static byte[] of(byte[] key, long startMs, long endMs) {
         return ByteBuffer.allocate(key.length + SUFFIX_BYTES)
                 .put(key)
@@ -21,7 +21,7 @@ public final class SessionKey {
                 .array();
     }
 
-    /** Returns the end of the session; works on stored keys too, as they end alike. */
+    /** Returns the session end. Also accepts store keys, which have the same suffix. */
     public static long endOf(byte[] sessionKey) {
         return ByteBuffer.wrap(sessionKey).getLong(sessionKey.length - SUFFIX_BYTES);
     }

@@ -8,18 +8,18 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store of windows knows beside its windows. Immutable.
+ * The metadata of a window or session store.
  *
- * <p>It lies in the store as an entry of its own, which no changelog has: so it is committed, dropped and found again after a crash
- * together with the windows. A restore makes it anew from the changelog.
+ * <p>Stored as an unlogged entry, so it is committed, rolled back and recovered together with the windows. A restore
+ * recomputes it from the changelog.
  *
- * @param observedMs highest time of a window that was put: its start, or the end of a session; -1 before the first
- * @param newestMs highest date of a change; -1 before the first
- * @param sequence number of the last of the values that are kept side by side
- * @param segmentIntervalMs the segments' length that the store was made with
- * @param form how its keys are written
- * @param order in which it was made
- * @param retainedFromMs the earliest time that is kept beyond the retention, or {@link #NOT_RETAINED}, which is not stored
+ * @param observedMs the highest window start or session end written; -1 before the first write
+ * @param newestMs the highest timestamp of a write; -1 before the first
+ * @param sequence the last sequence number used for duplicates
+ * @param segmentIntervalMs the segment length that the store was created with
+ * @param order the entry order that the store was created with
+ * @param retainedFromMs the earliest time that is kept beyond the retention, or {@link #NOT_RETAINED}, which is not
+ *     stored
  * @param longestMs the length of the longest session written while windows were retained; stored only during that time
  */
 public record WindowHeader(
@@ -34,7 +34,7 @@ public record WindowHeader(
     /** The retention alone decides when windows expire. */
     public static final long NOT_RETAINED = Long.MAX_VALUE;
 
-    /** Where it lies: behind all windows. */
+    /** The store key, which sorts after all windows. */
     public static final Bytes KEY = Bytes.wrap(new byte[] {(byte) 0xFF});
 
     private static final int SIZE = 3 * Long.BYTES + Integer.BYTES + 2;
@@ -42,7 +42,7 @@ public record WindowHeader(
     private static final List<KeyForm> FORMS = List.of(KeyForm.values());
     private static final List<WindowLayout.Order> ORDERS = List.of(WindowLayout.Order.values());
 
-    /** Returns what a new store begins with. */
+    /** Returns the header of a new store. */
     static WindowHeader fresh(long segmentIntervalMs, KeyForm form, WindowLayout.Order order) {
         return new WindowHeader(NONE_MS, NONE_MS, 0, segmentIntervalMs, form, order, NOT_RETAINED, 0);
     }
@@ -98,11 +98,10 @@ public record WindowHeader(
     }
 
     /**
-     * Returns the header after a change.
+     * Returns the header after a write.
      *
-     * @param timeMs time of the window
-     * @param changedMs date of the change
-     * @param newSequence number of the value
+     * @param timeMs the window start or session end
+     * @param changedMs the timestamp of the write
      */
     public WindowHeader after(long timeMs, long changedMs, int newSequence) {
         return new WindowHeader(
@@ -116,13 +115,12 @@ public record WindowHeader(
                 longestMs);
     }
 
-    /** Returns the same with another number of the last value. */
     public WindowHeader withSequence(int newSequence) {
         return new WindowHeader(
                 observedMs, newestMs, newSequence, segmentIntervalMs, form, order, retainedFromMs, longestMs);
     }
 
-    /** Returns the number of the next value that is kept beside others. */
+    /** Returns the next sequence number for a store that retains duplicates. */
     public int nextSequence() {
         return (sequence + 1) & Integer.MAX_VALUE;
     }

@@ -4,16 +4,16 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The key of a window as changelogs have it, which is that of Kafka Streams: the serialized key, the start of the window in eight
- * bytes, and in four bytes a number that tells values of the same window apart; both big-endian. Thread-safe: holds nothing.
+ * Encodes the changelog key of a window, as in Kafka Streams: the serialized key, the window start (8 bytes) and a
+ * sequence number for duplicates (4 bytes), both big-endian.
  */
 public final class WindowKey {
-    /** What follows the serialized key. */
+    /** Number of bytes after the serialized key. */
     static final int SUFFIX_BYTES = Long.BYTES + Integer.BYTES;
 
     private WindowKey() {}
 
-    /** Returns the bytes of a key. */
+    /** Encodes a changelog key. */
     public static byte[] of(byte[] key, long startMs, int sequence) {
         return ByteBuffer.allocate(key.length + SUFFIX_BYTES)
                 .put(key)
@@ -22,12 +22,12 @@ public final class WindowKey {
                 .array();
     }
 
-    /** Returns the start of the window; works on stored keys too, as they end alike. */
+    /** Returns the window start. Also accepts store keys, which have the same suffix. */
     public static long startOf(byte[] windowKey) {
         return ByteBuffer.wrap(windowKey).getLong(windowKey.length - SUFFIX_BYTES);
     }
 
-    /** Returns the number; works on stored keys too. */
+    /** Returns the sequence number. Also accepts store keys. */
     public static int sequenceOf(byte[] windowKey) {
         return ByteBuffer.wrap(windowKey).getInt(windowKey.length - Integer.BYTES);
     }

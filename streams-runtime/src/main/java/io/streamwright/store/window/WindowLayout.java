@@ -11,32 +11,30 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How windows lie in a store: the number of a stretch of time, then the key of the changelog, see {@link KeyForm}. Immutable.
+ * The store key format of windows: a segment number followed by the changelog key (see {@link KeyForm}).
  *
- * <p>So all windows of one key within a stretch lie together, and what retention leaves behind is the beginning of the store, which
- * is dropped as one range. A store in the order of time has the window's time in place of the stretch. Where windows are looked for
- * both ways, they lie twice within their stretch: by time and by key, each with its value, so that a walk of either kind meets only
- * what it looks for.
+ * <p>Within a segment the windows of a key are adjacent. Expired segments sort first and are deleted as one range. A
+ * time-ordered store uses the window's time instead of the segment number. A store that is searched both by time and by
+ * key holds each window twice per segment, value included, so that neither scan reads unrelated entries.
  *
- * @param spec what the program asks for
- * @param segmentIntervalMs length of a stretch; that of an older program whose store is still there
- * @param order as it was when the store was made
+ * @param segmentIntervalMs the segment length that the store was created with, which may differ from the spec
+ * @param order the order that the store was created with
  */
 public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order) {
     private static final byte[] NOTHING = {};
     private static final byte BY_TIME_PART = 0;
-    /** Behind the other part of a stretch. */
+    /** Sorts after the segment's time-ordered part. */
     private static final byte BY_KEY_PART = 1;
 
-    /** In which order entries lie. */
+    /** The sort order of the entries. */
     public enum Order {
-        /** By stretches of time, then by key: all windows of one key are found fast. */
+        /** By segment, then by key, for fast scans of one key. */
         BY_KEY(0, false),
-        /** By time, then by key: all windows of one time are found fast. */
+        /** By time, then by key, for fast scans of a time range. */
         BY_TIME(1, false),
-        /** Twice: as in both of the above. */
+        /** Two copies: one by time and one by key. */
         BY_TIME_AND_BY_KEY(2, true),
-        /** Twice: by time, start of the session and key, and by key. */
+        /** Two copies: one by session end, session start and key, and one by key. */
         BY_TIME_AND_START_AND_BY_KEY(3, true);
 
         private final int code;
@@ -47,18 +45,13 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
             this.isTwice = isTwice;
         }
 
-        /** Returns the number by which stores know it. */
+        /** Returns the id persisted in the store header. */
         int code() {
             return code;
         }
     }
 
-    /**
-     * Returns the layout of a store.
-     *
-     * @param spec what the program asks for
-     * @param header what the store holds; null if it is new
-     */
+    /** Returns the layout recorded in a store's header, or that of the spec if the header is null (a new store). */
     public static WindowLayout of(WindowsSpec spec, @Nullable WindowHeader header) {
         return header == null
                 ? new WindowLayout(spec, spec.segmentIntervalMs(), spec.order())
@@ -70,7 +63,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         return WindowHeader.fresh(segmentIntervalMs, spec.form(), order);
     }
 
-    /** Returns where the window of a changelog's key is found. */
+    /** Returns the primary store key for a changelog key. */
     public Bytes stored(byte[] windowKey) {
         long timeMs = spec.form().timeOf(windowKey);
         return order.isTwice
@@ -78,7 +71,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
                 : inSegment(segmentOf(timeMs), windowKey);
     }
 
-    /** Hands over all places where the window of a changelog's key lies. */
+    /** Visits the store key of each copy of a window, given its changelog key. */
     public void forEachPlace(byte[] windowKey, Consumer<Bytes> places) {
         places.accept(stored(windowKey));
         if (order.isTwice) {
@@ -86,7 +79,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         }
     }
 
-    /** Returns the place at which a scan of all keys finds a window. */
+    /** Returns the store key under which a scan of all keys finds a window. */
     public Bytes scanned(byte[] windowKey) {
         if (!order.isTwice) {
             return stored(windowKey);
@@ -104,7 +97,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         return order == Order.BY_TIME_AND_START_AND_BY_KEY ? 2 * Long.BYTES : Long.BYTES;
     }
 
-    /** Returns the changelog's key of a stored window; null if it lies there a second time. */
+    /** Returns the changelog key for a store key; null for the second, time-ordered copy. */
     public byte @Nullable [] toChangelog(Bytes stored) {
         byte[] bytes = stored.get();
         return isByTime(bytes) ? null : Arrays.copyOfRange(bytes, prefixBytes(bytes), bytes.length);
@@ -143,7 +136,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         return order == Order.BY_TIME ? timeMs : timeMs / segmentIntervalMs;
     }
 
-    /** Returns the earliest time of a window that is not left behind. */
+    /** Returns the earliest window time that has not expired. */
     public long firstLiveMs(WindowHeader header) {
         return Math.min(header.retainedFromMs(), retentionStartMs(header));
     }
@@ -158,18 +151,17 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         return firstLiveMs(header) / segmentIntervalMs * segmentIntervalMs;
     }
 
-    /** Returns where the windows before a time lie; the time begins a stretch. */
+    /** Returns the key range of the windows before a time, which must be a segment boundary. */
     public KeyRange before(long timeMs) {
         return new KeyRange(segment(0), segment(segmentOf(timeMs)));
     }
 
     /**
-     * Returns where the windows of a range of times lie, in ascending order; other windows may lie among them.
+     * Returns ascending key ranges that cover the requested windows, and possibly others. All bounds are inclusive.
      *
-     * @param keyFrom the first key; null: from the first on
-     * @param keyTo the last key; null: up to the last
-     * @param fromMs first time, not negative
-     * @param toMs last time
+     * @param keyFrom null if unbounded
+     * @param keyTo null if unbounded
+     * @param fromMs must not be negative
      */
     public List<KeyRange> ranges(byte @Nullable [] keyFrom, byte @Nullable [] keyTo, long fromMs, long toMs) {
         if (fromMs > toMs) {
@@ -199,7 +191,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         return new KeyRange(segment(segmentOf(fromMs)), behind(segmentOf(toMs)));
     }
 
-    /** Returns where the windows of one key lie, in ascending order; windows of longer keys may lie among them. */
+    /** Returns ascending key ranges that cover the windows of one key, and possibly windows of longer keys. */
     public List<KeyRange> rangesOf(byte[] key, long fromMs, long toMs) {
         if (order == Order.BY_TIME) {
             return ranges(key, key, fromMs, toMs);
@@ -242,8 +234,8 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
     }
 
     /**
-     * Returns what lies behind all windows of keys up to the last. The windows of a shorter key that begins like the last may lie behind
-     * those of the last, because their time follows where the last goes on.
+     * Returns an exclusive upper bound for the windows of all keys up to {@code last}. The windows of a prefix of
+     * {@code last} can sort after its own, because their time bytes are compared with the rest of {@code last}.
      */
     private byte[] behindKey(byte[] last, long toMs) {
         byte[] highest = spec.form().highest(last, toMs);

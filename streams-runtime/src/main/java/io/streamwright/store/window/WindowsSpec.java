@@ -5,18 +5,14 @@ import io.streamwright.state.BuiltInWindowStore;
 import io.streamwright.state.StoreLocation;
 
 /**
- * What a program asks of a store of windows, whatever their kind. Immutable.
+ * The settings common to window and session stores.
  *
- * @param store its name
- * @param form how keys are written
- * @param retentionMs how long windows are kept
- * @param segmentIntervalMs length of the stretches of time that are dropped as a whole
- * @param order how entries lie
+ * @param segmentIntervalMs the length of a segment, the unit in which expired windows are deleted
  */
 public record WindowsSpec(
         String store, KeyForm form, long retentionMs, long segmentIntervalMs, WindowLayout.Order order) {
 
-    /** Returns what is asked of a store of windows of time. */
+    /** Returns the settings of a window store. */
     public static WindowsSpec of(BuiltInWindowStore supplier) {
         return new WindowsSpec(
                 supplier.name(),
@@ -33,7 +29,7 @@ public record WindowsSpec(
         return supplier.keyOrdered() ? WindowLayout.Order.BY_TIME_AND_BY_KEY : WindowLayout.Order.BY_TIME;
     }
 
-    /** Returns what is asked of a store of sessions; those of one end come in the order in which Kafka Streams has them. */
+    /** Returns the settings of a session store. Sessions with the same end are ordered as in Kafka Streams. */
     public static WindowsSpec of(BuiltInSessionStore supplier) {
         WindowLayout.Order byTime = supplier.location() == StoreLocation.PERSISTENT
                 ? WindowLayout.Order.BY_TIME_AND_START_AND_BY_KEY

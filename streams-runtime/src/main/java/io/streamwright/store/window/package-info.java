@@ -1,7 +1,7 @@
 /**
- * How windows lie in the bytes of a store, and what their retention leaves behind.
+ * The key formats and retention rules of window and session stores.
  *
- * <p>Values only, without a thread of their own. May use {@code store.committed} and the public packages.
+ * <p>Contains only immutable types. May use {@code store.committed} and the public packages.
  */
 @NullMarked
 package io.streamwright.store.window;
