@@ -14,19 +14,15 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
 
-/**
- * The application that a driver runs: lets it work until nothing is left to do, commits, and makes it die.
- *
- * <p>Owner: the driver.
- */
+/** Runs the test driver's application, with control over commits and crashes. Confined to the driver's thread. */
 final class DriverApp implements AutoCloseable {
-    /** A transaction that never becomes due. */
+    /** A commit interval that never elapses. */
     private static final long NEVER_MS = Long.MAX_VALUE / 2;
 
-    /** A program that writes what it reads does not keep a test for ever. */
+    /** Keeps a topology that feeds its own input from hanging the test. */
     private static final int MOST_TURNS = 10_000_000;
 
-    /** An answer of the log wakes the reader, whose next poll then returns at once and empty: one idle turn says nothing. */
+    /** One idle turn is not enough: a log response wakes the reader, whose next poll then returns nothing. */
     private static final int IDLE_TURNS = 2;
 
     private final ProgramTopics topics;
@@ -50,7 +46,7 @@ final class DriverApp implements AutoCloseable {
         this.app = new SteppedApp(topology, settings, faults.wrap(log.newClient()), stateDirectory, clock);
     }
 
-    /** Makes an application with a directory of its own, and starts it if all it reads is there. */
+    /** Creates an application with its own state directory, and starts it if its source topics exist. */
     static DriverApp open(
             Topology topology, StreamsConfig settings, ProgramTopics topics, DriverLog log, DriverClock clock) {
         Path directory = newDirectory(settings);
@@ -98,7 +94,7 @@ final class DriverApp implements AutoCloseable {
         }
     }
 
-    /** A program whose source is a pattern cannot begin before a topic matches. */
+    /** A topology with a source pattern cannot start until a topic matches. */
     private void startIfComplete() {
         if (topics.isComplete(log.topics())) {
             app.start();
@@ -107,7 +103,7 @@ final class DriverApp implements AutoCloseable {
         }
     }
 
-    /** A new topic matches a pattern: the tasks are given up and assigned anew, as by a rebalance. */
+    /** Creates a topic that matches a source pattern, and recreates the tasks as a rebalance would. */
     void addTopic(String topic) {
         if (app.isRunning()) {
             commit();
@@ -123,7 +119,6 @@ final class DriverApp implements AutoCloseable {
         return faults;
     }
 
-    /** Returns the metrics of the program, which go on counting over restarts. */
     StreamsMetrics metrics() {
         return app.metrics();
     }
@@ -153,7 +148,7 @@ final class DriverApp implements AutoCloseable {
         app.tasks().forEach(task -> task.commitEvery(intervalMs));
     }
 
-    /** Commits until nothing is open: what one task has committed may be input of the next. */
+    /** Commits until no transaction is open, since one task's output may be another's input. */
     void commit() {
         requireAlive();
         boolean open = true;
@@ -202,7 +197,7 @@ final class DriverApp implements AutoCloseable {
         }
     }
 
-    /** Lets the application work until there is nothing more to do; without effect while it does not run. */
+    /** Runs the application until it is idle. Does nothing if it is stopped. */
     void settle() {
         if (app.isRunning()) {
             app.resume();

@@ -4,11 +4,9 @@ import io.streamwright.loop.Clock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A clock that stands still unless it is moved.
+ * A manually advanced clock, confined to the driver's thread.
  *
- * <p>Waiting after a failure takes time of the clock that never goes back, and none of the wall clock: a retry fires no punctuation.
- *
- * <p>Owner: the driver; whoever else reads it does so on the driver's thread.
+ * <p>Retry backoffs advance only monotonic time, so they fire no wall-clock punctuation.
  */
 final class DriverClock implements Clock {
     private long wallMs;
@@ -18,13 +16,13 @@ final class DriverClock implements Clock {
         this.wallMs = wallMs;
     }
 
-    /** Moves both clocks. */
+    /** Advances wall-clock time and monotonic time. */
     void advance(long byMs) {
         wallMs += byMs;
         pass(byMs);
     }
 
-    /** Lets time pass that only durations notice. */
+    /** Advances monotonic time only. */
     void pass(long byMs) {
         passedNanos += TimeUnit.MILLISECONDS.toNanos(byMs);
     }

@@ -31,16 +31,12 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The log under a driver, as the outside world sees it: writes what is piped, and reads what the application has committed.
- *
- * <p>Owner: the driver.
- */
+/** The test driver's in-memory log, with clients for test input and output. Confined to the driver's thread. */
 final class DriverLog implements AutoCloseable {
     private static final String NAME = "topology-test-driver";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** A test may let years pass, and no id is forgotten for that. */
+    /** Keeps ids from expiring when a test advances the clock by years. */
     private static final long NEVER_MS = Long.MAX_VALUE / 4;
 
     private static final LogLimits LIMITS = new LogLimits(
@@ -80,12 +76,12 @@ final class DriverLog implements AutoCloseable {
         client.topics().create(new TopicSpec(topic, partitions, Map.of()));
     }
 
-    /** Does what has fallen due by the clock. */
+    /** Runs the log's timed work that is due. */
     void step() {
         log.step();
     }
 
-    /** Returns the partition of a record that names none: by its key; the first if it has none. */
+    /** Returns the default partition for a key, or 0 for a null key. */
     int partitionOf(String topic, byte @Nullable [] key) {
         return key == null ? 0 : KeyPartitioner.partition(key, partitions(topic));
     }
@@ -162,7 +158,7 @@ final class DriverLog implements AutoCloseable {
         return Collections.unmodifiableSet(produced.keySet());
     }
 
-    /** Returns what was committed to a topic and not taken yet; null if nothing ever was. */
+    /** Returns the unread committed output of a topic, or null if it never had any. */
     @Nullable
     Deque<ProducerRecord<byte[], byte[]>> produced(String topic) {
         return produced.get(topic);

@@ -22,21 +22,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The stores of a driver's application.
- *
- * <p>Owner: the driver.
- */
+/** Looks up state stores for the test driver. Confined to the driver's thread. */
 final class DriverStores {
     private final Supplier<Collection<Task>> tasks;
     private final Supplier<Map<String, StateStore>> globals;
 
-    /**
-     * Makes the view of an application.
-     *
-     * @param tasks returns those that run
-     * @param globals returns the global stores by name, which have one part for all partitions
-     */
     DriverStores(Supplier<Collection<Task>> tasks, Supplier<Map<String, StateStore>> globals) {
         this.tasks = tasks;
         this.globals = globals;
@@ -96,7 +86,7 @@ final class DriverStores {
         return partitions;
     }
 
-    /** Refuses a store that has a method of its own. */
+    /** Rejects a store whose type has a dedicated getter on the driver. */
     static @Nullable StateStore ofNoKnownKind(@Nullable StateStore store) {
         if (store instanceof TimestampedKeyValueStore) {
             throw new IllegalArgumentException("Store " + store.name()
@@ -139,7 +129,7 @@ final class DriverStores {
         return store;
     }
 
-    @SuppressWarnings("unchecked") // the caller says what it holds
+    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable KeyValueStore<K, V> keyValue(@Nullable StateStore store) {
         TimestampedKeyValueStore<K, V> timestamped = timestamped(store);
         if (timestamped != null) {
@@ -148,12 +138,12 @@ final class DriverStores {
         return store instanceof KeyValueStore ? (KeyValueStore<K, V>) store : null;
     }
 
-    @SuppressWarnings("unchecked") // the caller says what it holds
+    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable VersionedKeyValueStore<K, V> versioned(@Nullable StateStore store) {
         return store instanceof VersionedKeyValueStore ? (VersionedKeyValueStore<K, V>) store : null;
     }
 
-    @SuppressWarnings("unchecked") // the caller says what it holds
+    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable WindowStore<K, V> windows(@Nullable StateStore store) {
         TimestampedWindowStore<K, V> timestamped = timestampedWindows(store);
         if (timestamped != null) {
@@ -162,39 +152,39 @@ final class DriverStores {
         return store instanceof WindowStore ? (WindowStore<K, V>) store : null;
     }
 
-    @SuppressWarnings("unchecked") // the caller says what it holds
+    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable TimestampedWindowStore<K, V> timestampedWindows(@Nullable StateStore store) {
         StateStore face = withoutHeaders(store);
         return face instanceof TimestampedWindowStore ? (TimestampedWindowStore<K, V>) face : null;
     }
 
-    @SuppressWarnings("unchecked") // the caller says what it holds
+    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable SessionStore<K, V> sessions(@Nullable StateStore store) {
         StateStore face = withoutHeaders(store);
         return face instanceof SessionStore ? (SessionStore<K, V>) face : null;
     }
 
-    @SuppressWarnings("unchecked") // the caller says what it holds
+    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable TimestampedKeyValueStore<K, V> timestamped(@Nullable StateStore store) {
         StateStore face = withoutHeaders(store);
         return face instanceof TimestampedKeyValueStore ? (TimestampedKeyValueStore<K, V>) face : null;
     }
 
-    @SuppressWarnings("unchecked") // the caller says what it holds
+    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable TimestampedKeyValueStoreWithHeaders<K, V> withHeaders(@Nullable StateStore store) {
         return store instanceof TimestampedKeyValueStoreWithHeaders
                 ? (TimestampedKeyValueStoreWithHeaders<K, V>) store
                 : null;
     }
 
-    @SuppressWarnings("unchecked") // the caller says what it holds
+    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable TimestampedWindowStoreWithHeaders<K, V> windowsWithHeaders(@Nullable StateStore store) {
         return store instanceof TimestampedWindowStoreWithHeaders
                 ? (TimestampedWindowStoreWithHeaders<K, V>) store
                 : null;
     }
 
-    @SuppressWarnings("unchecked") // the caller says what it holds
+    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable SessionStoreWithHeaders<K, V> sessionsWithHeaders(@Nullable StateStore store) {
         return store instanceof SessionStoreWithHeaders ? (SessionStoreWithHeaders<K, V>) store : null;
     }

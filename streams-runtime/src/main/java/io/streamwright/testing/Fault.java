@@ -12,13 +12,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A fault that a test has armed: says how often it fired, and lets held calls go on.
- *
- * <p>Thread-safe: one lock around what it counts; calls wait for a future that is completed once.
- */
+/** A handle to a fault injected into a {@link FaultyLog}, used to await, release or disarm it. Thread-safe. */
 public final class Fault {
-    /** A call that a test forgot to release does not keep its thread for longer. */
+    /** Limits how long a call blocks if the test never releases it. */
     private static final Duration LONGEST_HOLD = Duration.ofMinutes(5);
 
     private final FaultPoint point;
@@ -39,7 +35,7 @@ public final class Fault {
         }
     }
 
-    /** Returns how often it fired: how many calls failed, are or were held, or were seen. */
+    /** Returns the number of calls that have triggered this fault. */
     public int fired() {
         lock.lock();
         try {
@@ -50,21 +46,18 @@ public final class Fault {
     }
 
     /**
-     * Waits until it has fired. A call that is held has arrived then, and waits.
+     * Waits until a call has triggered this fault. A held call counts as soon as it starts waiting.
      *
-     * @param timeout how long at most
-     * @throws AssertionError if it has not in that time; says which fault
+     * @throws AssertionError if the timeout elapses first
      */
     public void awaitFired(Duration timeout) throws InterruptedException {
         awaitFired(1, timeout);
     }
 
     /**
-     * Waits until it has fired a number of times.
+     * Waits until at least {@code times} calls have triggered this fault.
      *
-     * @param times how often at least
-     * @param timeout how long at most
-     * @throws AssertionError if it has not in that time; says which fault, and how often it fired
+     * @throws AssertionError if the timeout elapses first
      */
     public void awaitFired(int times, Duration timeout) throws InterruptedException {
         lock.lock();
@@ -82,12 +75,12 @@ public final class Fault {
         }
     }
 
-    /** Lets the calls that it holds go on, and all later ones. Without effect on a fault that holds none. */
+    /** Unblocks the calls held by this fault, if any, and stops holding later ones. */
     public void release() {
         released.complete(null);
     }
 
-    /** Makes it strike no more; calls that it holds stay held until they are released. */
+    /** Stops this fault from firing. Calls that are already held stay blocked until {@link #release}. */
     public void disarm() {
         lock.lock();
         try {
@@ -113,7 +106,7 @@ public final class Fault {
         return action.failure() != null;
     }
 
-    /** Returns whether it strikes this call, and counts it. */
+    /** Counts a matching call and returns whether it triggers the fault. */
     boolean strikes(MadeCall call) {
         if (!point.isAt(call, this)) {
             return false;
@@ -135,21 +128,20 @@ public final class Fault {
         }
     }
 
-    /** Completes when calls need not wait any more. */
     CompletableFuture<@Nullable Void> released() {
         return released;
     }
 
     /**
-     * Keeps the calling thread until the fault is released.
+     * Blocks until the fault is released.
      *
-     * @throws InterruptException if it is interrupted meanwhile, as a log's calls do
+     * @throws InterruptException if the thread is interrupted, as a real log call would
      */
     void hold() {
         try {
             released.get(LONGEST_HOLD.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            throw new InterruptException(e); // which keeps the thread interrupted
+            throw new InterruptException(e); // also restores the interrupt flag
         } catch (TimeoutException e) {
             throw new IllegalStateException("fault at " + point + " was not released within " + LONGEST_HOLD, e);
         } catch (ExecutionException e) {
@@ -157,7 +149,7 @@ public final class Fault {
         }
     }
 
-    /** Does to the call what it is there for; returns if the call goes on. */
+    /** Runs the fault's action, then throws its exception if it has one. */
     void act() {
         action.action().run();
         Supplier<? extends RuntimeException> failure = action.failure();

@@ -4,10 +4,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a fault does to a call. Immutable.
+ * The effect of a fault on a call.
  *
- * @param holds whether the call waits first, until the fault is released
- * @param action run then
- * @param failure what the call fails with; null if it goes on
+ * @param holds whether the call first blocks until the fault is released
+ * @param action runs after any hold
+ * @param failure supplies the exception to throw; null if the call proceeds
  */
 record FaultAction(boolean holds, Runnable action, @Nullable Supplier<? extends RuntimeException> failure) {}

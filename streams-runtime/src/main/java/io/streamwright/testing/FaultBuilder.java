@@ -6,11 +6,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which calls a fault strikes, and arms it.
+ * Selects the log calls that trigger a fault, and arms the fault.
  *
- * <p>Unless told otherwise it strikes the next call of its kind, once, before the call reaches the log.
- *
- * <p>Owner: the test.
+ * <p>By default the fault fires once, on the next call of its kind, before the call reaches the log. Not thread-safe.
  */
 public final class FaultBuilder {
     private final Faults faults;
@@ -28,10 +26,10 @@ public final class FaultBuilder {
     }
 
     /**
-     * Strikes calls of one writer only.
+     * Restricts the fault to calls with one transactional id.
      *
-     * @param transactionalId of a task, {@code <application.id>-<task id>}, for example {@code app-0_1}
-     * @throws IllegalArgumentException if it is no call of a writer
+     * @param transactionalId for a task, {@code <application.id>-<task id>}, such as {@code app-0_1}
+     * @throws IllegalArgumentException if this kind of call has no transactional id
      */
     public FaultBuilder ofWriter(String transactionalId) {
         require(call.hasWriter(), "is not a call of a writer");
@@ -40,9 +38,10 @@ public final class FaultBuilder {
     }
 
     /**
-     * Strikes calls on one topic only; of a {@link LogCall#POLL}, those that read it among others.
+     * Restricts the fault to calls that involve a topic. A {@link LogCall#POLL} matches if the topic is among those
+     * assigned to the reader.
      *
-     * @throws IllegalArgumentException if the call names no topic
+     * @throws IllegalArgumentException if this kind of call has no topic
      */
     public FaultBuilder ofTopic(String topic) {
         require(call.hasTopics(), "names no topic");
@@ -51,11 +50,11 @@ public final class FaultBuilder {
     }
 
     /**
-     * Strikes the append of certain records or, at a later call, transactions that have one of them. What is appended before the
-     * fault is armed does not count.
+     * Restricts the fault to appends of matching records or, for later calls such as a commit, to transactions that
+     * contain one. Records appended before the fault is armed are ignored.
      *
-     * @param record says which; called with every record appended, by the thread that appends it
-     * @throws IllegalArgumentException if no transaction has records at the call
+     * @param record tests each appended record, on the appending thread
+     * @throws IllegalArgumentException unless {@link LogCall#hasRecords} is true for this kind of call
      */
     public FaultBuilder withRecord(Predicate<ProducerRecord<byte[], byte[]>> record) {
         require(call.hasRecords(), "is not made with a transaction's records");
@@ -64,9 +63,9 @@ public final class FaultBuilder {
     }
 
     /**
-     * Lets so many calls go well first.
+     * Lets this many matching calls pass before the fault fires.
      *
-     * @throws IllegalArgumentException if it is negative
+     * @throws IllegalArgumentException if {@code calls} is negative
      */
     public FaultBuilder skip(int calls) {
         require(calls >= 0, "cannot be skipped " + calls + " times");
@@ -75,9 +74,9 @@ public final class FaultBuilder {
     }
 
     /**
-     * Strikes so many calls, instead of one.
+     * Sets the number of calls on which the fault fires. The default is one.
      *
-     * @throws IllegalArgumentException if it is not positive
+     * @throws IllegalArgumentException if {@code calls} is not positive
      */
     public FaultBuilder times(int calls) {
         require(calls > 0, "cannot be struck " + calls + " times");
@@ -85,22 +84,22 @@ public final class FaultBuilder {
         return this;
     }
 
-    /** Strikes all calls, until the fault is disarmed. */
+    /** Fires the fault on every matching call until it is disarmed. */
     public FaultBuilder always() {
         this.times = Integer.MAX_VALUE;
         return this;
     }
 
-    /** Strikes before the call reaches the log, which then never hears of it: what is so unless told otherwise. */
+    /** Fires the fault before the call reaches the log, so a failed call has no effect. This is the default. */
     public FaultBuilder before() {
         this.afterEffect = false;
         return this;
     }
 
     /**
-     * Strikes when the call has taken effect and before its caller learns of it: the answer is late, or lost.
+     * Fires the fault after the call has taken effect, to simulate a delayed or lost response.
      *
-     * @throws IllegalArgumentException if the call has no effect, as it only reads
+     * @throws IllegalArgumentException if this kind of call is read-only
      */
     public FaultBuilder afterItTookEffect() {
         require(call.hasEffect(), "has no effect after which it could fail");
@@ -114,39 +113,35 @@ public final class FaultBuilder {
         }
     }
 
-    /**
-     * Makes the calls fail.
-     *
-     * @param failure makes what each fails with
-     */
+    /** Arms a fault that fails each selected call with an exception from the supplier. */
     public Fault fail(Supplier<? extends RuntimeException> failure) {
         return arm(new FaultAction(false, FaultBuilder::nothing, failure));
     }
 
     /**
-     * Makes the calls wait until {@link Fault#release}; then they go on. Before the call, its thread waits. The answer to a {@link
-     * LogCall#COMMIT} or {@link LogCall#ABORT} that took effect is held back without keeping a thread.
+     * Arms a fault that blocks the selected calls until {@link Fault#release}. For a {@link LogCall#COMMIT} or {@link
+     * LogCall#ABORT} that has taken effect, it delays the returned future instead of blocking a thread.
      */
     public Fault hold() {
         return arm(new FaultAction(true, FaultBuilder::nothing, null));
     }
 
-    /** As {@link #hold}, and makes the calls fail then. */
+    /** Like {@link #hold}, but fails the calls when they are released. */
     public Fault holdThenFail(Supplier<? extends RuntimeException> failure) {
         return arm(new FaultAction(true, FaultBuilder::nothing, failure));
     }
 
     /**
-     * Does something of the test's at the calls, which go on then.
+     * Arms a fault that runs an action at each selected call and then lets the call proceed.
      *
-     * @param action called by the thread that makes the call, or by one of the log's if it is the answer to a commit or an abort;
-     *     what it throws, the call fails with
+     * @param action runs on the calling thread, or on a log thread for the response to a commit or abort; if it throws,
+     *     the call fails with that exception
      */
     public Fault run(Runnable action) {
         return arm(new FaultAction(false, action, null));
     }
 
-    /** Only counts the calls. */
+    /** Arms a fault that only counts the selected calls; see {@link Fault#fired}. */
     public Fault watch() {
         return run(FaultBuilder::nothing);
     }

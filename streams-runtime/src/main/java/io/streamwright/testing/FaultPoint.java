@@ -5,15 +5,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls that a fault strikes. Immutable.
+ * Selects the calls that trigger a fault. A null filter matches everything.
  *
- * @param call which call
- * @param transactionalId whose; null for everybody's
- * @param topic of what; null for everything
- * @param record a record that must be in the transaction; null if none need be
- * @param skip how many calls like this go well before
- * @param times how many it strikes then
- * @param afterEffect whether the call takes effect before the fault strikes
+ * @param record must match a record of the transaction
+ * @param skip the number of matching calls to let pass first
+ * @param times the number of calls to fire on after those
+ * @param afterEffect whether the call takes effect before the fault fires
  */
 record FaultPoint(
         LogCall call,
@@ -24,7 +21,7 @@ record FaultPoint(
         int times,
         boolean afterEffect) {
 
-    /** Returns whether a call is one of these. */
+    /** Returns whether the call passes all filters. */
     boolean isAt(MadeCall made, Fault fault) {
         return call == made.kind()
                 && (transactionalId == null || transactionalId.equals(made.transactionalId()))
@@ -32,7 +29,7 @@ record FaultPoint(
                 && (record == null || made.byRecord().contains(fault));
     }
 
-    /** Returns whether a record that a writer appends is the one it is about. */
+    /** Returns whether there is a record filter and the appended record matches. */
     boolean isAbout(String writer, ProducerRecord<byte[], byte[]> appended) {
         return record != null
                 && (transactionalId == null || transactionalId.equals(writer))

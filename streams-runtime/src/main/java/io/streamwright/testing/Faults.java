@@ -12,11 +12,9 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * The faults that a test has armed, in the order of arming.
+ * The armed faults of a log. Thread-safe.
  *
- * <p>Several may strike one call: each is applied in turn up to the first that fails it.
- *
- * <p>Thread-safe: a list that is copied when it changes, of faults that are thread-safe.
+ * <p>Faults that match the same call apply in the order they were armed, up to the first that fails it.
  */
 final class Faults {
     private final List<Fault> armed = new CopyOnWriteArrayList<>();
@@ -25,7 +23,7 @@ final class Faults {
         armed.add(fault);
     }
 
-    /** Disarms all faults and lets all held calls go on. */
+    /** Disarms all faults and releases all held calls. */
     void clear() {
         armed.forEach(Fault::disarm);
         armed.forEach(Fault::release);
@@ -36,22 +34,21 @@ final class Faults {
         return armed.isEmpty();
     }
 
-    /** Makes a call: the faults before it, the call, those after it. */
+    /** Runs a call, applying faults before and after it. */
     void run(MadeCall call, Runnable work) {
         before(call);
         work.run();
         after(call);
     }
 
-    /** Makes a call that returns something, which is lost if it fails after it took effect. */
     <T> T get(MadeCall call, Supplier<T> work) {
         return get(call, work, lost -> {});
     }
 
     /**
-     * Makes a call that returns something.
+     * Runs a call that has a result, applying faults before and after it.
      *
-     * @param lost takes what the caller never sees, because the call fails after it took effect
+     * @param lost disposes of the result if a fault fails the call after it took effect
      */
     <T> T get(MadeCall call, Supplier<T> work, Consumer<? super T> lost) {
         before(call);
@@ -69,12 +66,10 @@ final class Faults {
         return result;
     }
 
-    /** Applies the faults that strike a call before it is made. */
     void before(MadeCall call) {
         apply(striking(call, false));
     }
 
-    /** Applies the faults that strike a call when it has taken effect. */
     void after(MadeCall call) {
         apply(striking(call, true));
     }
@@ -87,9 +82,9 @@ final class Faults {
     }
 
     /**
-     * As {@link #after}, without keeping a thread.
+     * Like {@link #after}, but does not block.
      *
-     * @return completes, when no fault holds the call any more, with what the call fails with; empty if it goes on
+     * @return a future of the injected exception, if any, which completes once no fault holds the call
      */
     CompletableFuture<Optional<RuntimeException>> afterReply(MadeCall call) {
         List<Fault> striking = striking(call, true);
@@ -119,12 +114,11 @@ final class Faults {
         return striking;
     }
 
-    /** Returns whether a fault asks for a certain record. */
     boolean hasRecordCondition() {
         return armed.stream().anyMatch(Fault::hasRecordCondition);
     }
 
-    /** Returns the faults that ask for this record. */
+    /** Returns the faults whose record filter matches. */
     Set<Fault> about(String transactionalId, ProducerRecord<byte[], byte[]> record) {
         Set<Fault> about = new HashSet<>();
         for (Fault fault : armed) {

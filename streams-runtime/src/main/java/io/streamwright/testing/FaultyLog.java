@@ -6,14 +6,14 @@ import io.streamwright.log.Logs;
 import java.util.Map;
 
 /**
- * A log that fails where a test says: wraps another log, and throws any exception at any call of it.
+ * Wraps a log (Kafka or embedded) so that a test can inject exceptions and delays into its calls.
  *
  * <pre>{@code
  * FaultyLog log = new FaultyLog();
  * Fault lost = log.at(LogCall.COMMIT)
  *         .ofWriter("my-app-0_1")
  *         .afterItTookEffect()
- *         .fail(() -> new TimeoutException("no answer"));
+ *         .fail(() -> new TimeoutException("no response"));
  * try (StreamsApp app = new StreamsApp(topology, settings, log)) {
  *     app.start();
  *     lost.awaitFired(Duration.ofSeconds(10));
@@ -21,18 +21,18 @@ import java.util.Map;
  * }
  * }</pre>
  *
- * <p>A failed call leaves its writer or reader as the call of a real log would: after an append that failed only an abort helps, a
- * commit whose answer was lost cannot be aborted any more. Without faults it does exactly what the log below it does.
+ * <p>An injected failure leaves the writer or reader in the same state as a real one: after a failed append the
+ * transaction must be aborted, and a commit whose response was lost can no longer be aborted. Without faults, all calls
+ * pass through unchanged.
  *
- * <p>Faults strike all clients that this object has opened or wrapped, also those opened before the fault was armed.
- *
- * <p>Thread-safe.
+ * <p>Faults apply to all clients opened or wrapped by this object, including those opened before the fault was armed.
+ * Thread-safe.
  */
 public final class FaultyLog implements LogProvider {
     private final LogProvider log;
     private final Faults faults = new Faults();
 
-    /** Makes one over the logs that {@link Logs} knows. */
+    /** Creates a wrapper around the installed log providers; see {@link Logs}. */
     public FaultyLog() {
         this(Logs.installed());
     }
@@ -41,26 +41,22 @@ public final class FaultyLog implements LogProvider {
         this.log = log;
     }
 
-    /** Makes one over a log that is opened by the given provider. */
+    /** Creates a wrapper around the given log provider. */
     public static FaultyLog over(LogProvider log) {
         return new FaultyLog(log);
     }
 
-    /**
-     * Begins a fault at a call.
-     *
-     * @return says the rest, and arms it
-     */
+    /** Returns a builder for a fault in the given kind of call. */
     public FaultBuilder at(LogCall call) {
         return new FaultBuilder(faults, call);
     }
 
-    /** Forgets all faults, and lets all calls go on that they hold: the log works from now on. */
+    /** Removes all faults and releases the calls that they hold. */
     public void clear() {
         faults.clear();
     }
 
-    /** Returns a client that makes its calls on another one, and closes that when it is closed. */
+    /** Wraps an open client so that faults apply to it. Closing the wrapper closes the client. */
     public LogClient wrap(LogClient client) {
         return new FaultyLogClient(client, faults);
     }

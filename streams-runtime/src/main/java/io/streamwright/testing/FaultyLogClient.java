@@ -14,11 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/**
- * A client whose calls, and those of what it opens, may be struck by faults.
- *
- * <p>Thread-safe: holds nothing that changes.
- */
+/** Injects faults into a client and into the readers, writers and memberships that it opens. */
 final class FaultyLogClient implements LogClient {
     private final LogClient log;
     private final Faults faults;

@@ -2,11 +2,7 @@ package io.streamwright.testing;
 
 import io.streamwright.log.GroupMembership;
 
-/**
- * A membership whose end may be struck by faults. Immutable.
- *
- * @param membership on the log
- */
+/** Injects faults into the calls that end a group membership. */
 record FaultyMembership(GroupMembership membership, Faults faults) implements GroupMembership {
 
     @Override

@@ -9,11 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * A reader whose polls may be struck by faults; no position has moved then.
- *
- * <p>Owner: the thread that opened it.
- */
+/** Injects faults into a reader. A failed poll moves no position. Confined to the thread that opened it. */
 final class FaultyReader implements LogReader {
     private static final String CHANGELOG = "-changelog";
 

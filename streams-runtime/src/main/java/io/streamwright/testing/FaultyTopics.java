@@ -12,11 +12,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/**
- * Topics, bounds and offsets whose calls may be struck by faults.
- *
- * <p>Thread-safe: holds nothing that changes.
- */
+/** Injects faults into topic and offset requests. */
 final class FaultyTopics implements LogTopics {
     private final LogTopics topics;
     private final Faults faults;

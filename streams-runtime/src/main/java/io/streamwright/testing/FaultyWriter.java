@@ -22,23 +22,21 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A writer whose calls may be struck by faults; it then keeps the contract of {@link TransactionalWriter} as if the log had failed.
+ * Injects faults into a writer, keeping the {@link TransactionalWriter} contract as if the log itself had failed.
  *
- * <p>What the log below knows nothing of is kept here: why the open transaction cannot commit, and how its end was tried. All other
- * state is the log's.
- *
- * <p>Owner: the thread that has the open transaction, as the writer below checks.
+ * <p>Tracks only the effects of injected failures, which the wrapped writer does not see. Confined to the thread of the
+ * open transaction, which the wrapped writer checks.
  */
 final class FaultyWriter implements TransactionalWriter {
     private final TransactionalWriter writer;
     private final Faults faults;
-    /** Faults that ask for a record which the open transaction has. */
+    /** The faults whose record filter matched a record of the open transaction. */
     private final Set<Fault> byRecord = new HashSet<>();
 
     private Standing standing = Standing.AS_THE_LOG_SAYS;
-    /** Why only an abort helps; null if nothing is known against the transaction here. */
+    /** The injected failure that requires an abort, if any. */
     private @Nullable KafkaException failure;
-    /** The last end asked for; null if there was none or it was looked at. */
+    /** The latest commit or abort; null once {@link #settle} has handled it. */
     private @Nullable Ending ending;
 
     FaultyWriter(TransactionalWriter writer, Faults faults) {
@@ -46,15 +44,15 @@ final class FaultyWriter implements TransactionalWriter {
         this.faults = faults;
     }
 
-    /** How the end of the transaction was tried in vain. */
+    /** The state left by a fault in a commit or abort. */
     private enum Standing {
-        /** No fault struck its end. */
+        /** No fault has failed a commit or abort. */
         AS_THE_LOG_SAYS,
         /** A commit did not reach the log. Left by a commit or an abort that succeeds. */
         COMMIT_TRIED,
         /** An abort failed. Left by an abort that succeeds. */
         ABORT_TRIED,
-        /** A commit took effect and nobody was told. Never left: the id has to be opened anew. */
+        /** A commit took effect but its response was lost. Final: the transactional id must be reopened. */
         COMMITTED_UNSEEN
     }
 
@@ -77,7 +75,7 @@ final class FaultyWriter implements TransactionalWriter {
         failingIfStruck(() -> faults.after(call));
     }
 
-    /** Takes note of what a fault did to the last end asked for. */
+    /** Applies the outcome of the latest commit or abort. */
     private void settle() {
         Ending last = ending;
         if (last == null) {
@@ -113,7 +111,7 @@ final class FaultyWriter implements TransactionalWriter {
         try {
             faults.before(call);
         } catch (RecordTooLargeException | UnknownTopicOrPartitionException refused) {
-            throw refused; // after which the transaction is as it was before
+            throw refused; // these leave the transaction unchanged
         } catch (RuntimeException struck) {
             failed(struck);
             throw struck;
@@ -149,7 +147,7 @@ final class FaultyWriter implements TransactionalWriter {
                         partition.topic(), partition.partition(), timestamp, key, value, new RecordHeaders(headers)));
     }
 
-    /** Does something after whose failure only an abort helps. */
+    /** Runs a call whose failure requires an abort. */
     private void failingIfStruck(Runnable call) {
         try {
             call.run();
@@ -159,7 +157,7 @@ final class FaultyWriter implements TransactionalWriter {
         }
     }
 
-    /** Notes why the transaction cannot commit, as the embedded log does; of several failures the first counts. */
+    /** Records the first reason why the transaction cannot commit, as the embedded log does. */
     private void failed(RuntimeException struck) {
         if (failure == null) {
             failure = struck instanceof KafkaException known && !(struck instanceof RetriableException)
@@ -184,7 +182,7 @@ final class FaultyWriter implements TransactionalWriter {
                 Set.copyOf(MadeCall.topicsOf(offsets.keySet())),
                 Set.copyOf(byRecord));
         failingIfStruck(() -> faults.before(call));
-        // the log knows memberships of its own
+        // The log accepts only its own membership objects.
         writer.addOffsets(offsets, membership instanceof FaultyMembership faulty ? faulty.membership() : membership);
         failingIfStruck(() -> faults.after(call));
     }
@@ -228,7 +226,7 @@ final class FaultyWriter implements TransactionalWriter {
         return new MadeCall(call, transactionalId(), Set.of(), byRecord);
     }
 
-    /** Whose abort was tried, that cannot be committed any more. */
+    /** After a failed abort, the transaction cannot commit. */
     private void abortFailed(RuntimeException struck) {
         standing = Standing.ABORT_TRIED;
         failed(struck);
@@ -273,7 +271,7 @@ final class FaultyWriter implements TransactionalWriter {
         faults.run(MadeCall.ofWriter(LogCall.CLOSE_WRITER, transactionalId()), writer::close);
     }
 
-    /** An end that was asked for. */
+    /** A requested commit or abort. */
     private static final class Ending {
         private final LogCall call;
         private final CompletableFuture<?> shown;

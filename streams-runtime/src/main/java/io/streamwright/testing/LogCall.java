@@ -3,7 +3,7 @@ package io.streamwright.testing;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** A call of a log that can fail, as {@link FaultyLog} tells them apart. What only remembers something for later is none. */
+/** The log calls into which {@link FaultyLog} can inject faults. Local calls such as a seek are not included. */
 public enum LogCall {
     /** {@link io.streamwright.log.LogProvider#open}. */
     OPEN_LOG,
@@ -18,7 +18,7 @@ public enum LogCall {
 
     /** {@link io.streamwright.log.TransactionalWriter#begin}. */
     BEGIN,
-    /** {@link io.streamwright.log.TransactionalWriter#append}: output records and changes of stores. */
+    /** {@link io.streamwright.log.TransactionalWriter#append}: output and changelog records. */
     APPEND,
     /** {@link io.streamwright.log.TransactionalWriter#addOffsets}. */
     ADD_OFFSETS,
@@ -76,22 +76,22 @@ public enum LogCall {
     private static final Set<LogCall> WITHOUT_EFFECT = EnumSet.of(
             OPEN_READER, POLL, RESTORE, TOPIC_NAMES, DESCRIBE_TOPIC, START_OFFSETS, STABLE_OFFSETS, COMMITTED_OFFSETS);
 
-    /** Returns whether it is a call for one transactional id. */
+    /** Returns whether this call is made under a transactional id. */
     public boolean hasWriter() {
         return OF_WRITERS.contains(this);
     }
 
-    /** Returns whether it names topics. */
+    /** Returns whether this call refers to specific topics. */
     public boolean hasTopics() {
         return !WITHOUT_TOPIC.contains(this);
     }
 
-    /** Returns whether it is made while a transaction may have records. */
+    /** Returns whether this call acts on an open transaction, which may contain records. */
     public boolean hasRecords() {
         return OF_TRANSACTIONS.contains(this);
     }
 
-    /** Returns whether it changes something, so that it can have taken effect although its answer is lost. */
+    /** Returns whether this call changes state, and so can take effect even if its response is lost. */
     public boolean hasEffect() {
         return !WITHOUT_EFFECT.contains(this);
     }

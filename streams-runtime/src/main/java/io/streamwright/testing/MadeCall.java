@@ -7,12 +7,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that is being made. Immutable.
+ * One invocation of a log call, to be matched against faults.
  *
- * @param kind which
- * @param transactionalId whose; null if it is no writer's
- * @param topics the topics it names
- * @param byRecord faults whose record is the one appended or, at a later call, one of the transaction's
+ * @param transactionalId null unless the call belongs to a writer
+ * @param byRecord the faults whose record filter matches the appended record or, for later calls, any record of the
+ *     transaction
  */
 record MadeCall(LogCall kind, @Nullable String transactionalId, Set<String> topics, Set<Fault> byRecord) {
 

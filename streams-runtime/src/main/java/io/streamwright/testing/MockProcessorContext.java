@@ -34,19 +34,18 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A context for the test of one processor without a topology: notes what the processor forwards, schedules and asks for.
+ * A context for unit testing a processor without a topology. It captures forwarded records, scheduled punctuators and
+ * commit requests. Not thread-safe.
  *
- * <p>A processor with a store gets one that was opened and added:
+ * <p>Initialize and add each store that the processor needs:
  *
  * <pre>{@code
  * store.init(context.getStateStoreContext(), store);
  * context.addStateStore(store);
  * }</pre>
  *
- * <p>Owner: the test.
- *
- * @param <KForward> keys that the processor forwards
- * @param <VForward> values that the processor forwards
+ * @param <KForward> the type of forwarded keys
+ * @param <VForward> the type of forwarded values
  */
 public class MockProcessorContext<KForward, VForward> implements ProcessorContext<KForward, VForward> {
     private final StreamsConfig config;
@@ -62,21 +61,21 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
     private final StreamsMetrics metrics;
     private boolean committed;
 
-    /** Makes a context of task {@code 0_0} without settings. */
+    /** Creates a context for task {@code 0_0} with the default configuration. */
     public MockProcessorContext() {
         this(new Properties());
     }
 
-    /** Makes a context of task {@code 0_0}. */
+    /** Creates a context for task {@code 0_0}. */
     public MockProcessorContext(Properties config) {
         this(config, new TaskId(0, 0), null);
     }
 
     /**
-     * Makes a context.
+     * Creates a context for the given task.
      *
-     * @param config settings as for an application; {@code application.id} and {@code bootstrap.servers} may be left out
-     * @param stateDir where persistent stores are kept; belongs to the test. Null if there are none
+     * @param config the application configuration; {@code application.id} and {@code bootstrap.servers} are optional
+     * @param stateDir the directory for persistent stores, which the caller cleans up; null if there are none
      */
     public MockProcessorContext(Properties config, TaskId taskId, @Nullable File stateDir) {
         Properties completed = new Properties();
@@ -90,7 +89,7 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
         this.metrics = new AppMetrics(applicationId(), this.config.metricConfig(), List.of());
     }
 
-    // ---- what the processor sees
+    // ---- processor context
 
     @Override
     public String applicationId() {
@@ -103,9 +102,9 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
     }
 
     /**
-     * Returns the transaction that begins with the record that was {@linkplain #setRecordMetadata set}.
+     * Returns the id of a transaction that starts at the record given to {@link #setRecordMetadata}.
      *
-     * @throws IllegalStateException if none was
+     * @throws IllegalStateException if no record metadata was set
      */
     @Override
     public TransactionId transactionId() {
@@ -196,13 +195,13 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
         return config.originalsWithPrefix(prefix);
     }
 
-    /** Returns what was {@linkplain #setCurrentSystemTimeMs set}. */
+    /** Returns the time given to {@link #setCurrentSystemTimeMs}, which must be called first. */
     @Override
     public long currentSystemTimeMs() {
         return set(systemTimeMs, "System time must be set before use via setCurrentSystemTimeMs().");
     }
 
-    /** Returns what was {@linkplain #setCurrentStreamTimeMs set}. */
+    /** Returns the time given to {@link #setCurrentStreamTimeMs}, which must be called first. */
     @Override
     public long currentStreamTimeMs() {
         return set(streamTimeMs, "Stream time must be set before use via setCurrentStreamTimeMs().");
@@ -225,9 +224,9 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
         forwarded.add(new CapturedForward<>(record, Optional.ofNullable(childName)));
     }
 
-    // ---- what the test says
+    // ---- test setup
 
-    /** Says where the record at work is from. */
+    /** Sets the topic, partition and offset of the current record. */
     public void setRecordMetadata(String topic, int partition, long offset) {
         recordMetadata = new Source(topic, partition, offset);
     }
@@ -242,24 +241,24 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
         streamTimeMs = currentStreamTimeMs;
     }
 
-    /** Gives the processor a store, which is open. */
+    /** Makes an initialized store available to the processor. */
     public <S extends StateStore> void addStateStore(S store) {
         stores.put(store.name(), store);
     }
 
-    /** Returns what opens a store: the argument of its {@code init}. */
+    /** Returns the context to pass to a store's {@code init} method. */
     public StateStoreContext getStateStoreContext() {
         return storeContext;
     }
 
-    // ---- what the processor did
+    // ---- captured calls
 
-    /** Returns what it has forwarded since the last {@link #resetForwards}. */
+    /** Returns the records forwarded since the last {@link #resetForwards}, in order. */
     public List<CapturedForward<? extends KForward, ? extends VForward>> forwarded() {
         return new ArrayList<>(forwarded);
     }
 
-    /** Returns what a child of that name would have received. */
+    /** Returns the records forwarded to the named child, including those forwarded to all children. */
     public List<CapturedForward<? extends KForward, ? extends VForward>> forwarded(String childName) {
         List<CapturedForward<? extends KForward, ? extends VForward>> received = new ArrayList<>();
         for (CapturedForward<? extends KForward, ? extends VForward> capture : forwarded) {
@@ -270,22 +269,22 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
         return received;
     }
 
-    /** Forgets what it has forwarded. */
+    /** Clears the captured records. */
     public void resetForwards() {
         forwarded.clear();
     }
 
-    /** Returns what it has scheduled. The test calls the punctuators itself. */
+    /** Returns the scheduled punctuators. They never fire automatically; the test must call them. */
     public List<CapturedPunctuator> scheduledPunctuators() {
         return new ArrayList<>(punctuators);
     }
 
-    /** Returns whether it has asked for a commit since the last {@link #resetCommit}. */
+    /** Returns whether the processor has requested a commit since the last {@link #resetCommit}. */
     public boolean committed() {
         return committed;
     }
 
-    /** Forgets that it has asked for a commit. */
+    /** Resets {@link #committed()} to false. */
     public void resetCommit() {
         committed = false;
     }
@@ -293,25 +292,21 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
     private record Source(String topic, int partition, long offset) implements RecordMetadata {}
 
     /**
-     * A record that was forwarded. Immutable.
+     * A forwarded record and its destination.
      *
-     * @param <K> keys
-     * @param <V> values
+     * @param <K> the key type
+     * @param <V> the value type
      */
     public static final class CapturedForward<K, V> {
         private final Record<K, V> record;
         private final Optional<String> childName;
 
-        /** A record for all children. */
+        /** Captures a record forwarded to all children. */
         public CapturedForward(Record<K, V> record) {
             this(record, Optional.empty());
         }
 
-        /**
-         * A record.
-         *
-         * @param childName who receives it; empty for all children
-         */
+        /** Captures a record forwarded to the named child, or to all children if {@code childName} is empty. */
         public CapturedForward(Record<K, V> record, Optional<String> childName) {
             this.record = Objects.requireNonNull(record);
             this.childName = Objects.requireNonNull(childName);
@@ -344,7 +339,7 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
         }
     }
 
-    /** A punctuation that was scheduled. Owner: the test. */
+    /** A punctuator and the schedule that the processor requested for it. Not thread-safe. */
     public static final class CapturedPunctuator {
         private final @Nullable Instant startTime;
         private final Duration interval;
@@ -360,7 +355,7 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
             this.punctuator = punctuator;
         }
 
-        /** Returns when it is due first; null if that was not said. */
+        /** Returns the start time of the schedule, or null if none was given. */
         public @Nullable Instant getStartTime() {
             return startTime;
         }
@@ -386,7 +381,6 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
         }
     }
 
-    /** What a store sees. Owner: the test. */
     private final class StoreContext implements StateStoreContext {
         @Override
         public String applicationId() {
@@ -418,7 +412,7 @@ public class MockProcessorContext<KForward, VForward> implements ProcessorContex
             return metrics;
         }
 
-        /** Stores in memory leave it empty, and it goes with the process then. */
+        /** Falls back to a temporary directory, which is deleted at JVM exit if it is still empty. */
         @Override
         public File stateDir() {
             File directory = stateDir;

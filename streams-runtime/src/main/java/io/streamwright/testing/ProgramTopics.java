@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The topics that a program reads. Immutable. */
+/** The source topics and patterns of a topology. */
 final class ProgramTopics {
     private final Set<String> named;
     private final Set<String> read;
@@ -37,18 +37,18 @@ final class ProgramTopics {
         return sources.stream().flatMap(source -> source.topics().stream());
     }
 
-    /** Returns the names of the topics that must exist before the program runs. */
+    /** Returns the topics that must exist before the topology runs. */
     Set<String> named() {
         return named;
     }
 
-    /** Returns whether the program reads a topic, or would if there was one of that name. */
+    /** Returns whether the name is that of a source topic or matches a source pattern. */
     boolean isRead(String topic) {
         return read.contains(topic)
                 || patterns.stream().anyMatch(pattern -> pattern.matcher(topic).matches());
     }
 
-    /** Returns whether each of the program's patterns has a topic that it matches. */
+    /** Returns whether every source pattern matches an existing topic. */
     boolean isComplete(Set<String> existing) {
         return patterns.stream()
                 .allMatch(pattern -> existing.stream()

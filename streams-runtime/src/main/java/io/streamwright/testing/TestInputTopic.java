@@ -10,14 +10,13 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pipes records into a topic that a {@link TopologyTestDriver}'s application reads.
+ * Pipes records into an input topic of a {@link TopologyTestDriver}.
  *
- * <p>A record without a timestamp gets the topic's time, which then advances by a step of its own.
+ * <p>A record without a timestamp gets this object's current time, which then advances by the {@code autoAdvance} given
+ * at creation. Confined to the driver's thread.
  *
- * <p>Owner: the driver's thread.
- *
- * @param <K> keys
- * @param <V> values
+ * @param <K> the key type
+ * @param <V> the value type
  */
 public class TestInputTopic<K, V> {
     private final TopologyTestDriver driver;
@@ -46,9 +45,9 @@ public class TestInputTopic<K, V> {
     }
 
     /**
-     * Moves the topic's time.
+     * Advances the time assigned to records that have no timestamp.
      *
-     * @throws IllegalArgumentException if it would go back
+     * @throws IllegalArgumentException if {@code advance} is negative
      */
     public void advanceTime(Duration advance) {
         if (advance.isNegative()) {
@@ -74,8 +73,8 @@ public class TestInputTopic<K, V> {
     }
 
     /**
-     * As {@link #pipeInput(TestRecord)}, into a certain partition. Other records go where their key sends them, those without a key to
-     * the first partition.
+     * Like {@link #pipeInput(TestRecord)}, but writes to the given partition. The other methods partition by key, and
+     * send records with a null key to partition 0.
      *
      * @throws IllegalArgumentException if the topic has no such partition
      */
@@ -128,12 +127,7 @@ public class TestInputTopic<K, V> {
         values.forEach(value -> pipeInput(value));
     }
 
-    /**
-     * Pipes keys and values, one by one, with timestamps of their own.
-     *
-     * @param startTimestamp of the first
-     * @param advance what is added for each further one
-     */
+    /** Pipes key-value pairs in order, with timestamps from {@code startTimestamp} in steps of {@code advance}. */
     public void pipeKeyValueList(List<KeyValue<K, V>> keyValues, Instant startTimestamp, Duration advance) {
         Instant time = startTimestamp;
         for (KeyValue<K, V> pair : keyValues) {

@@ -11,12 +11,12 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what a {@link TopologyTestDriver}'s application has committed to a topic, each record once.
+ * Reads the committed records of an output topic of a {@link TopologyTestDriver}.
  *
- * <p>Owner: the driver's thread.
+ * <p>Reading consumes a record, so each is returned once. Confined to the driver's thread.
  *
- * @param <K> keys
- * @param <V> values
+ * @param <K> the key type
+ * @param <V> the value type
  */
 public class TestOutputTopic<K, V> {
     private final TopologyTestDriver driver;
@@ -36,7 +36,7 @@ public class TestOutputTopic<K, V> {
     }
 
     /**
-     * Takes the next record and returns its value.
+     * Consumes the next record and returns its value.
      *
      * @throws java.util.NoSuchElementException if there is none
      */
@@ -45,18 +45,18 @@ public class TestOutputTopic<K, V> {
     }
 
     /**
-     * Takes the next record and returns its key and value.
+     * Consumes the next record and returns its key and value.
      *
      * @throws java.util.NoSuchElementException if there is none
      */
-    @SuppressWarnings("NullAway") // a record's key and value may be null, those of a pair are not said to be
+    @SuppressWarnings("NullAway") // key and value may be null, which KeyValue does not declare
     public KeyValue<K, V> readKeyValue() {
         TestRecord<K, V> record = readRecord();
         return KeyValue.pair(record.key(), record.value());
     }
 
     /**
-     * Takes the next record.
+     * Consumes and returns the next record.
      *
      * @throws java.util.NoSuchElementException if there is none
      */
@@ -64,7 +64,7 @@ public class TestOutputTopic<K, V> {
         return driver.read(topic, keyDeserializer, valueDeserializer);
     }
 
-    /** Takes all records. */
+    /** Consumes and returns all unread records. */
     public List<TestRecord<K, V>> readRecordsToList() {
         List<TestRecord<K, V>> records = new ArrayList<>();
         while (!isEmpty()) {
@@ -74,9 +74,9 @@ public class TestOutputTopic<K, V> {
     }
 
     /**
-     * Takes all records and returns the last value of each key.
+     * Consumes all unread records and returns the last value of each key.
      *
-     * @throws IllegalStateException if a record has no key; it and those before it are taken
+     * @throws IllegalStateException if a record has a null key; it and the records before it are consumed
      */
     @SuppressWarnings("NullAway") // a tombstone's value is null in the map, as in Kafka Streams
     public Map<K, V> readKeyValuesToMap() {
@@ -91,7 +91,7 @@ public class TestOutputTopic<K, V> {
         return last;
     }
 
-    /** Takes all records and returns their keys and values. */
+    /** Consumes all unread records and returns their keys and values. */
     public List<KeyValue<K, V>> readKeyValuesToList() {
         List<KeyValue<K, V>> pairs = new ArrayList<>();
         while (!isEmpty()) {
@@ -100,7 +100,7 @@ public class TestOutputTopic<K, V> {
         return pairs;
     }
 
-    /** Takes all records and returns their values. */
+    /** Consumes all unread records and returns their values. */
     @SuppressWarnings("NullAway") // a tombstone's value is null in the list, as in Kafka Streams
     public List<V> readValuesToList() {
         List<V> values = new ArrayList<>();
@@ -110,12 +110,12 @@ public class TestOutputTopic<K, V> {
         return values;
     }
 
-    /** Returns how many records there are to take. */
+    /** Returns the number of unread records. */
     public final long getQueueSize() {
         return driver.queueSize(topic);
     }
 
-    /** Returns whether there is nothing to take. */
+    /** Returns whether all records have been read. */
     public final boolean isEmpty() {
         return getQueueSize() == 0;
     }

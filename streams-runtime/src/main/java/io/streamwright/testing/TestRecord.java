@@ -12,12 +12,10 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that is piped into a topology, or that came out of it.
+ * An input or output record of a topology under test. Immutable except for its headers.
  *
- * <p>Immutable, but for its headers.
- *
- * @param <K> keys
- * @param <V> values
+ * @param <K> the key type
+ * @param <V> the value type
  */
 public class TestRecord<K, V> {
     private final Headers headers;
@@ -26,12 +24,10 @@ public class TestRecord<K, V> {
     private final @Nullable Instant recordTime;
 
     /**
-     * Makes a record.
+     * Creates a record. Key and value may be null.
      *
-     * @param key the key; null if there is none
-     * @param value the value; null if there is none
-     * @param headers copied; null for none
-     * @param recordTime when it happened; null leaves that to the topic that it is piped into
+     * @param headers the headers to copy, or null for none
+     * @param recordTime the timestamp, or null to let the input topic assign one
      */
     public TestRecord(@Nullable K key, @Nullable V value, @Nullable Headers headers, @Nullable Instant recordTime) {
         this.key = key;
@@ -41,9 +37,9 @@ public class TestRecord<K, V> {
     }
 
     /**
-     * Makes a record.
+     * Creates a record.
      *
-     * @param timestampMs when it happened, in milliseconds since the epoch; null leaves that to the topic that it is piped into
+     * @param timestampMs milliseconds since the epoch, or null to let the input topic assign a timestamp
      * @throws IllegalArgumentException if the timestamp is negative
      */
     public TestRecord(@Nullable K key, @Nullable V value, @Nullable Headers headers, @Nullable Long timestampMs) {
@@ -60,33 +56,33 @@ public class TestRecord<K, V> {
         return Instant.ofEpochMilli(timestampMs);
     }
 
-    /** Makes a record without headers. */
+    /** Creates a record without headers. */
     public TestRecord(@Nullable K key, @Nullable V value, @Nullable Instant recordTime) {
         this(key, value, new RecordHeaders(), recordTime);
     }
 
-    /** Makes a record whose time is left to the topic that it is piped into. */
+    /** Creates a record whose timestamp is assigned by the input topic. */
     public TestRecord(@Nullable K key, @Nullable V value, @Nullable Headers headers) {
         this(key, value, headers, (Instant) null);
     }
 
-    /** Makes a record without headers whose time is left to the topic that it is piped into. */
+    /** Creates a record without headers, whose timestamp is assigned by the input topic. */
     public TestRecord(@Nullable K key, @Nullable V value) {
         this(key, value, new RecordHeaders(), (Instant) null);
     }
 
-    /** Makes a record of a value alone. */
+    /** Creates a record with no key, headers or timestamp. */
     public TestRecord(@Nullable V value) {
         this(null, value);
     }
 
-    /** Makes a record of one that was consumed. */
+    /** Copies the key, value, headers and timestamp of a consumer record. */
     public TestRecord(ConsumerRecord<K, V> record) {
         this(record.key(), record.value(), record.headers(), Instant.ofEpochMilli(record.timestamp()));
     }
 
     /**
-     * Makes a record of one that is to be produced.
+     * Copies the key, value, headers and timestamp of a producer record.
      *
      * @throws NullPointerException if it has no timestamp
      */
@@ -106,27 +102,27 @@ public class TestRecord<K, V> {
         return value;
     }
 
-    /** Returns milliseconds since the epoch; null if the time is left open. */
+    /** Returns the timestamp in milliseconds since the epoch, or null if none is set. */
     public @Nullable Long timestamp() {
         return recordTime == null ? null : recordTime.toEpochMilli();
     }
 
-    /** As {@link #headers}. */
+    /** Returns the headers. */
     public Headers getHeaders() {
         return headers;
     }
 
-    /** As {@link #key}. */
+    /** Returns the key, which may be null. */
     public @Nullable K getKey() {
         return key;
     }
 
-    /** As {@link #value}. */
+    /** Returns the value, which may be null. */
     public @Nullable V getValue() {
         return value;
     }
 
-    /** Returns when it happened; null if that is left open. */
+    /** Returns the timestamp, or null if none is set. */
     public @Nullable Instant getRecordTime() {
         return recordTime;
     }

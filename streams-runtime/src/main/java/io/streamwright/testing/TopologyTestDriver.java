@@ -29,7 +29,7 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a topology in a test: records are piped in, results are read, stores are looked into, and time passes when the test says so.
+ * Runs a topology without a broker, so that a test can pipe input, read output, inspect stores and control time.
  *
  * <pre>{@code
  * try (TopologyTestDriver driver = new TopologyTestDriver(topology, settings)) {
@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>It is the engine itself, on a log in memory: the tasks and transactions of an application, on the calling thread. Each record is
- * committed before {@link TestInputTopic#pipeInput} returns, unless {@link #commitByHand} was called: then {@link #commit} commits, and
- * {@link #abort} and {@link #crash} show what a program does when its transactions fail.
+ * <p>The driver runs real tasks and transactions on the calling thread, against an in-memory log. By default each
+ * record is committed before {@link TestInputTopic#pipeInput} returns. To test failed transactions, call {@link
+ * #commitByHand} and then use {@link #commit}, {@link #abort} and {@link #crash}.
  *
- * <p>Owner: the thread that makes it.
+ * <p>Use a driver only on the thread that created it.
  */
 public class TopologyTestDriver implements Closeable {
     private static final String NAME = "topology-test-driver";
@@ -53,40 +53,40 @@ public class TopologyTestDriver implements Closeable {
     private final ProgramTopics topics;
     private final DriverStores stores;
 
-    /** Runs a topology with the default settings, from now on. */
+    /** Creates a driver with the default configuration, whose wall clock starts at the current time. */
     public TopologyTestDriver(Topology topology) {
         this(topology, new Properties());
     }
 
-    /** Runs a topology, from now on. */
+    /** Creates a driver whose wall clock starts at the current time. */
     public TopologyTestDriver(Topology topology, Properties config) {
         this(topology, config, Instant.ofEpochMilli(Clock.system().nowMs()));
     }
 
-    /** Runs a topology with the default settings. */
+    /** Creates a driver with the default configuration, whose wall clock starts at the given time. */
     public TopologyTestDriver(Topology topology, Instant initialWallClockTime) {
         this(topology, new Properties(), initialWallClockTime);
     }
 
     /**
-     * Runs a topology whose topics have one partition each.
+     * Creates a driver whose topics have one partition each.
      *
-     * @param config settings as for an application; {@code application.id} and {@code bootstrap.servers} may be left out
-     * @param initialWallClockTime what the wall clock shows until {@link #advanceWallClockTime}
+     * @param config the application configuration; {@code application.id} and {@code bootstrap.servers} are optional
+     * @param initialWallClockTime the wall-clock time until {@link #advanceWallClockTime} is called
      */
     public TopologyTestDriver(Topology topology, Properties config, Instant initialWallClockTime) {
         this(topology, config, initialWallClockTime, Map.of());
     }
 
     /**
-     * Runs a topology.
+     * Creates a driver whose topics may have several partitions.
      *
-     * @param config settings as for an application; {@code application.id} and {@code bootstrap.servers} may be left out. Stores are kept
-     *     in a directory of this driver's own, under {@code state.dir} if that is set
-     * @param initialWallClockTime what the wall clock shows until {@link #advanceWallClockTime}
-     * @param partitions of topics that have not just one, by topic
-     * @throws io.streamwright.errors.TopologyException if the topology cannot run, as for an application
-     * @throws io.streamwright.errors.StreamsException if a task fails when it begins
+     * @param config the application configuration; {@code application.id} and {@code bootstrap.servers} are optional.
+     *     Each driver has its own state directory, under {@code state.dir} if that is set
+     * @param initialWallClockTime the wall-clock time until {@link #advanceWallClockTime} is called
+     * @param partitions partition counts by topic; the default is one
+     * @throws io.streamwright.errors.TopologyException if the topology is invalid
+     * @throws io.streamwright.errors.StreamsException if a task fails to initialize
      */
     public TopologyTestDriver(
             Topology topology, Properties config, Instant initialWallClockTime, Map<String, Integer> partitions) {
@@ -116,7 +116,7 @@ public class TopologyTestDriver implements Closeable {
 
     // ---- topics
 
-    /** Makes what pipes records into a topic; those without a timestamp get the present wall-clock time. */
+    /** Creates an input topic. Records without a timestamp get the driver's wall-clock time as of this call. */
     public final <K, V> TestInputTopic<K, V> createInputTopic(
             String topicName, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
         return createInputTopic(
@@ -124,10 +124,10 @@ public class TopologyTestDriver implements Closeable {
     }
 
     /**
-     * Makes what pipes records into a topic.
+     * Creates an input topic that generates timestamps for records without one.
      *
-     * @param startTimestamp of the first record that has none
-     * @param autoAdvance what is added for each further one
+     * @param startTimestamp the first generated timestamp
+     * @param autoAdvance the step between generated timestamps
      */
     public final <K, V> TestInputTopic<K, V> createInputTopic(
             String topicName,
@@ -138,7 +138,7 @@ public class TopologyTestDriver implements Closeable {
         return new TestInputTopic<>(this, topicName, keySerializer, valueSerializer, startTimestamp, autoAdvance);
     }
 
-    /** Makes what takes the committed records of a topic. */
+    /** Creates a reader for the committed records of a topic. */
     public final <K, V> TestOutputTopic<K, V> createOutputTopic(
             String topicName, Deserializer<K> keyDeserializer, Deserializer<V> valueDeserializer) {
         return new TestOutputTopic<>(this, topicName, keyDeserializer, valueDeserializer);
@@ -173,7 +173,7 @@ public class TopologyTestDriver implements Closeable {
         app.settle();
     }
 
-    @SuppressWarnings("NullAway") // serializers take null, and say so nowhere
+    @SuppressWarnings("NullAway") // serializers accept null but do not declare it
     private static <T> byte @Nullable [] bytes(
             Serializer<T> serializer, String topic, TestRecord<?, ?> record, @Nullable T data) {
         return serializer.serialize(topic, record.headers(), data);
@@ -201,9 +201,9 @@ public class TopologyTestDriver implements Closeable {
     // ---- time
 
     /**
-     * Moves the wall clock, and lets what is due by it happen.
+     * Advances the wall clock and runs the work that becomes due, such as wall-clock punctuations.
      *
-     * @throws IllegalArgumentException if it would go back
+     * @throws IllegalArgumentException if {@code advance} is negative
      */
     public void advanceWallClockTime(Duration advance) {
         Objects.requireNonNull(advance, "advance cannot be null");
@@ -216,18 +216,18 @@ public class TopologyTestDriver implements Closeable {
 
     // ---- transactions
 
-    /** Leaves commits to {@link #commit}: what is piped is processed, and not committed. */
+    /** Switches to manual commits: piped records are processed, but stay uncommitted until {@link #commit}. */
     public void commitByHand() {
         app.commitByHand();
     }
 
-    /** Commits each record by itself: what holds unless {@link #commitByHand} was called. What is open is committed now. */
+    /** Commits the open transactions and returns to the default of committing after each record. */
     public void commitEachRecord() {
         app.commitEachRecord();
     }
 
     /**
-     * Commits everything: also what further tasks make of what the first ones have committed.
+     * Commits all open transactions, and repeats until downstream tasks have processed and committed the results.
      *
      * @throws io.streamwright.errors.StreamsException if the application fails
      * @throws IllegalStateException if it has crashed
@@ -237,9 +237,9 @@ public class TopologyTestDriver implements Closeable {
     }
 
     /**
-     * Takes all open transactions back, as when the log has refused them: what they wrote is never seen, stores are as they were at the
-     * last commit, and processors are closed and made anew. The records are processed again by the next call that lets the application
-     * work, such as {@link #commit}.
+     * Aborts all open transactions. Their output is discarded, stores roll back to the last commit, and processors are
+     * closed and recreated. The input is reprocessed by the next call that runs the application, such as {@link
+     * #commit}.
      *
      * @throws IllegalStateException if the application has crashed
      */
@@ -248,33 +248,33 @@ public class TopologyTestDriver implements Closeable {
     }
 
     /**
-     * Ends the application as if its process had died: what is not committed is gone, the log and the stores stay. Records can be piped
-     * meanwhile, and outputs be read. Only that processors are closed shows that there was no real death.
+     * Simulates a process crash: uncommitted work is lost, while topics and stores are kept. Unlike in a real crash,
+     * processors are closed. The test can still pipe input and read output before {@link #restart}.
      *
-     * @throws IllegalStateException if it has crashed already
+     * @throws IllegalStateException if the application has already crashed
      */
     public void crash() {
         app.crash();
     }
 
     /**
-     * Starts the application again after {@link #crash}, and lets it process what is on the log.
+     * Restarts the application after {@link #crash} and processes the pending input.
      *
      * @throws IllegalStateException if it has not crashed
-     * @throws RuntimeException if it cannot start, and is still crashed then; or if a task fails
+     * @throws RuntimeException if a task fails, or if startup fails, which leaves the application crashed
      */
     public void restart() {
         app.restart();
     }
 
-    /** Returns the metrics of the program as they are now, which go on counting over restarts. */
+    /** Returns the application's metrics, which are not reset by a restart. */
     public Map<MetricName, ? extends Metric> metrics() {
         return app.metrics().metrics();
     }
 
     /**
-     * Returns the faults of the application's log: what it does can be made to fail, by call and exception. The driver's own calls never
-     * fail. Nothing may be held before it takes effect, as the test's own thread would wait.
+     * Returns the fault injector for the application's log calls. Piping input and reading output are unaffected. Do
+     * not hold a call before it takes effect, because that would block the test thread.
      */
     public FaultyLog faults() {
         return app.faults();
@@ -297,25 +297,25 @@ public class TopologyTestDriver implements Closeable {
     }
 
     /**
-     * Returns a store of a kind that has no method of its own here; null if there is none of that name.
+     * Returns a custom store, or null if there is none of that name.
      *
-     * @throws IllegalArgumentException if there is a method for its kind, or if it has several partitions
+     * @throws IllegalArgumentException if the store's type has a dedicated getter, or it has several partitions
      */
     public @Nullable StateStore getStateStore(String name) {
         return DriverStores.ofNoKnownKind(stores.only(name));
     }
 
     /**
-     * Returns a key-value store, without its timestamps if it has them; null if there is none of that name. What is written to it
-     * belongs to the next transaction.
+     * Returns a key-value store, or null if there is none of that name. A timestamped store is presented with plain
+     * values. Writes become part of the next transaction.
      *
-     * @throws IllegalArgumentException if it has several partitions
+     * @throws IllegalArgumentException if the store has several partitions
      */
     public <K, V> @Nullable KeyValueStore<K, V> getKeyValueStore(String name) {
         return DriverStores.keyValue(stores.only(name));
     }
 
-    /** As {@link #getKeyValueStore(String)}, of one partition of the tasks. */
+    /** Like {@link #getKeyValueStore(String)}, for one partition. */
     public <K, V> @Nullable KeyValueStore<K, V> getKeyValueStore(String name, int partition) {
         return DriverStores.keyValue(stores.of(name, partition));
     }
@@ -329,23 +329,23 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.timestamped(stores.only(name));
     }
 
-    /** As {@link #getTimestampedKeyValueStore(String)}, of one partition of the tasks. */
+    /** Like {@link #getTimestampedKeyValueStore(String)}, for one partition. */
     public <K, V> @Nullable KeyValueStore<K, ValueAndTimestamp<V>> getTimestampedKeyValueStore(
             String name, int partition) {
         return DriverStores.timestamped(stores.of(name, partition));
     }
 
     /**
-     * Returns a window store, without its timestamps if it has them; null if there is none of that name. What is written to it
-     * belongs to the next transaction.
+     * Returns a window store, or null if there is none of that name. A timestamped store is presented with plain
+     * values. Writes become part of the next transaction.
      *
-     * @throws IllegalArgumentException if it has several partitions
+     * @throws IllegalArgumentException if the store has several partitions
      */
     public <K, V> @Nullable WindowStore<K, V> getWindowStore(String name) {
         return DriverStores.windows(stores.only(name));
     }
 
-    /** As {@link #getWindowStore(String)}, of one partition of the tasks. */
+    /** Like {@link #getWindowStore(String)}, for one partition. */
     public <K, V> @Nullable WindowStore<K, V> getWindowStore(String name, int partition) {
         return DriverStores.windows(stores.of(name, partition));
     }
@@ -359,7 +359,7 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.timestampedWindows(stores.only(name));
     }
 
-    /** As {@link #getTimestampedWindowStore(String)}, of one partition of the tasks. */
+    /** Like {@link #getTimestampedWindowStore(String)}, for one partition. */
     public <K, V> @Nullable WindowStore<K, ValueAndTimestamp<V>> getTimestampedWindowStore(String name, int partition) {
         return DriverStores.timestampedWindows(stores.of(name, partition));
     }
@@ -373,77 +373,77 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.sessions(stores.only(name));
     }
 
-    /** As {@link #getSessionStore(String)}, of one partition of the tasks. */
+    /** Like {@link #getSessionStore(String)}, for one partition. */
     public <K, V> @Nullable SessionStore<K, V> getSessionStore(String name, int partition) {
         return DriverStores.sessions(stores.of(name, partition));
     }
 
     /**
-     * Returns a key-value store with timestamps and headers; null if there is none of that name. What is written to it belongs to the next
-     * transaction.
+     * Returns a key-value store with timestamps and headers, or null if there is none of that name. Writes become part
+     * of the next transaction.
      *
-     * @throws IllegalArgumentException if it has several partitions
+     * @throws IllegalArgumentException if the store has several partitions
      */
     public <K, V> @Nullable KeyValueStore<K, ValueTimestampHeaders<V>> getTimestampedKeyValueStoreWithHeaders(
             String name) {
         return DriverStores.withHeaders(stores.only(name));
     }
 
-    /** As {@link #getTimestampedKeyValueStoreWithHeaders(String)}, of one partition of the tasks. */
+    /** Like {@link #getTimestampedKeyValueStoreWithHeaders(String)}, for one partition. */
     public <K, V> @Nullable KeyValueStore<K, ValueTimestampHeaders<V>> getTimestampedKeyValueStoreWithHeaders(
             String name, int partition) {
         return DriverStores.withHeaders(stores.of(name, partition));
     }
 
     /**
-     * Returns a window store with timestamps and headers; null if there is none of that name. What is written to it belongs to the next
-     * transaction.
+     * Returns a window store with timestamps and headers, or null if there is none of that name. Writes become part of
+     * the next transaction.
      *
-     * @throws IllegalArgumentException if it has several partitions
+     * @throws IllegalArgumentException if the store has several partitions
      */
     public <K, V> @Nullable WindowStore<K, ValueTimestampHeaders<V>> getTimestampedWindowStoreWithHeaders(String name) {
         return DriverStores.windowsWithHeaders(stores.only(name));
     }
 
-    /** As {@link #getTimestampedWindowStoreWithHeaders(String)}, of one partition of the tasks. */
+    /** Like {@link #getTimestampedWindowStoreWithHeaders(String)}, for one partition. */
     public <K, V> @Nullable WindowStore<K, ValueTimestampHeaders<V>> getTimestampedWindowStoreWithHeaders(
             String name, int partition) {
         return DriverStores.windowsWithHeaders(stores.of(name, partition));
     }
 
     /**
-     * Returns a session store with headers; null if there is none of that name. What is written to it belongs to the next
+     * Returns a session store with headers, or null if there is none of that name. Writes become part of the next
      * transaction.
      *
-     * @throws IllegalArgumentException if it has several partitions
+     * @throws IllegalArgumentException if the store has several partitions
      */
     public <K, V> @Nullable SessionStoreWithHeaders<K, V> getSessionStoreWithHeaders(String name) {
         return DriverStores.sessionsWithHeaders(stores.only(name));
     }
 
-    /** As {@link #getSessionStoreWithHeaders(String)}, of one partition of the tasks. */
+    /** Like {@link #getSessionStoreWithHeaders(String)}, for one partition. */
     public <K, V> @Nullable SessionStoreWithHeaders<K, V> getSessionStoreWithHeaders(String name, int partition) {
         return DriverStores.sessionsWithHeaders(stores.of(name, partition));
     }
 
     /**
-     * Returns a versioned store; null if there is none of that name. What is written to it belongs to the next transaction.
+     * Returns a versioned store, or null if there is none of that name. Writes become part of the next transaction.
      *
-     * @throws IllegalArgumentException if it has several partitions
+     * @throws IllegalArgumentException if the store has several partitions
      */
     public <K, V> @Nullable VersionedKeyValueStore<K, V> getVersionedKeyValueStore(String name) {
         return DriverStores.versioned(stores.only(name));
     }
 
-    /** As {@link #getVersionedKeyValueStore(String)}, of one partition of the tasks. */
+    /** Like {@link #getVersionedKeyValueStore(String)}, for one partition. */
     public <K, V> @Nullable VersionedKeyValueStore<K, V> getVersionedKeyValueStore(String name, int partition) {
         return DriverStores.versioned(stores.of(name, partition));
     }
 
     /**
-     * Closes processors and stores, and deletes the stores' files. What is not committed is dropped.
+     * Closes processors and stores, discards uncommitted work and deletes the local state.
      *
-     * @throws RuntimeException the first failure, for example of a processor; everything is closed then, too
+     * @throws RuntimeException the first failure, thrown after everything has been closed
      */
     @Override
     public void close() {

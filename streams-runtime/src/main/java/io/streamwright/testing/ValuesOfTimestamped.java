@@ -11,14 +11,7 @@ import java.util.List;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Shows a timestamped store without its timestamps; what is written gets the smallest.
- *
- * <p>Owner: as the store.
- *
- * @param <K> keys
- * @param <V> values
- */
+/** A view of a timestamped key-value store with plain values. Writes get timestamp 0. */
 final class ValuesOfTimestamped<K, V> implements KeyValueStore<K, V> {
     private static final long SMALLEST_TIMESTAMP = 0;
 

@@ -11,14 +11,7 @@ import io.streamwright.state.WindowStore;
 import io.streamwright.state.WindowStoreIterator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Shows a timestamped window store without its timestamps; what is written gets the smallest.
- *
- * <p>Owner: as the store.
- *
- * @param <K> keys
- * @param <V> values
- */
+/** A view of a timestamped window store with plain values. Writes get timestamp 0. */
 final class ValuesOfTimestampedWindows<K, V> implements WindowStore<K, V> {
     private static final long SMALLEST_TIMESTAMP = 0;
 

@@ -1,8 +1,8 @@
 /**
- * Tools for the tests of programs: a driver that runs a topology by hand, and a log that fails where a test says.
+ * Public API for testing applications: a topology test driver, a mock processor context and fault injection.
  *
- * <p>Runs on the threads of the test and of the application under test. May use every package of the engine; of the inside of the embedded
- * log, what opens one in memory.
+ * <p>Runs on the threads of the test and of the application under test. May use every engine package, but the embedded
+ * log's internals only to open an in-memory log.
  */
 @NullMarked
 package io.streamwright.testing;
