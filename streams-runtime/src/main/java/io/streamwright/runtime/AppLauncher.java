@@ -54,11 +54,7 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Brings an application on an open log to life: its topics, its membership, its workers.
- *
- * <p>Owner: the starting thread.
- */
+/** Starts an application on an open log: topics, group membership, then workers. Runs on the starting thread. */
 final class AppLauncher {
     private static final Logger LOG = LoggerFactory.getLogger(AppLauncher.class);
 
@@ -81,7 +77,7 @@ final class AppLauncher {
         this.restoreReports = restoreReports;
     }
 
-    /** Fills an application and starts its workers. If it throws, none was started. */
+    /** Builds the application's components and starts its workers. If this throws, no worker was started. */
     void launch(RunningApp app) {
         LogClient log = app.log();
         Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
@@ -126,7 +122,7 @@ final class AppLauncher {
         GroupSeat seat =
                 seat(app, plan, localState, abandoned, () -> calls.run("record the deployment", deployment::record));
         app.seat(seat);
-        // Before the group is joined: topics that come up later would begin another generation of it.
+        // Before joining, because topics created later would trigger another rebalance.
         calls.run(
                 "create the internal topics",
                 () -> topics.createMissing(plan.current().internalTopics()));
@@ -190,7 +186,7 @@ final class AppLauncher {
         app.stopOnRelease(watcher::close);
     }
 
-    /** Prepares the directory of state, which nothing has opened yet. */
+    /** Prepares the state directory and returns its cleaner. No store may be open yet. */
     private AbandonedState abandoned(LocalState localState) {
         StateDirectory directory = new StateDirectory(settings.stateDirectory());
         if (!program.stores().isEmpty()) {
@@ -322,7 +318,7 @@ final class AppLauncher {
         return new MemberOptions(settings.applicationId(), topics, plan.patterns(), settings.stateDirectory());
     }
 
-    /** That of the main consumers, if it is set for them, or of all consumers, or of all clients. */
+    /** Returns {@code client.rack} under the most specific prefix, or an empty string if it is not set. */
     private String rack() {
         return Stream.of(StreamsConfig.MAIN_CONSUMER_PREFIX, StreamsConfig.CONSUMER_PREFIX, "")
                 .flatMap(prefix ->

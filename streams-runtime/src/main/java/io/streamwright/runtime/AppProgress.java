@@ -6,17 +6,17 @@ import io.streamwright.processor.TaskId;
 import java.util.Map;
 
 /**
- * How far an application is, and what it met on its way. Immutable.
+ * A snapshot of an instance's processing progress. Counts are totals since it started.
  *
- * @param records how many records its tasks have processed since it was started, aborted and repeated ones included
- * @param transactions how many transactions they have committed
- * @param aborts how many they have aborted
- * @param droppedRecords how many records its handlers have dropped or its operators have left aside, as they were late or lacked
- *     something; aborted and repeated ones included
- * @param errors how many errors its transactions have met, by category; a category without any is missing
- * @param lagRecords how many offsets of its input and repartition topics lie behind what is processed, markers included
- * @param waiting by task, what waits for event time to go on; tasks where nothing does are missing
- * @param caughtUp whether everything on its input topics is processed and committed
+ * @param records the records processed, including aborted and reprocessed ones
+ * @param transactions the committed transactions
+ * @param aborts the aborted transactions
+ * @param droppedRecords the records skipped by exception handlers, or dropped by operators as late or incomplete,
+ *     including aborted and reprocessed ones
+ * @param errors the transaction errors by category; categories without errors are absent
+ * @param lagRecords the unprocessed offsets of input and repartition topics, including transaction markers
+ * @param waiting the windows waiting for event time to advance, by task; tasks without any are absent
+ * @param caughtUp whether all input is processed and committed
  */
 public record AppProgress(
         long records,
@@ -28,7 +28,7 @@ public record AppProgress(
         Map<TaskId, WaitingWindows> waiting,
         boolean caughtUp) {
 
-    /** Nothing was done yet. */
+    /** The progress of an application that has done no work yet. */
     public static final AppProgress NONE = new AppProgress(0, 0, 0, 0, Map.of(), 0, Map.of(), false);
 
     public AppProgress {

@@ -4,18 +4,18 @@ import io.streamwright.CloseOptions;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Reads how an application is to be closed. Owner: the thread that closes. */
+/** Exposes the protected fields of {@link CloseOptions}. */
 final class Closing extends CloseOptions {
     Closing(CloseOptions options) {
         super(options);
     }
 
-    /** Returns how long to wait; empty for as long as it takes. */
+    /** Returns the timeout, or empty to wait indefinitely. */
     Optional<Duration> waitAtMost() {
         return timeout;
     }
 
-    /** Returns whether the place in the group is kept for the instance's return. */
+    /** Returns whether the instance remains a group member after closing. */
     boolean keepsPlace() {
         return operation == GroupMembershipOperation.REMAIN_IN_GROUP;
     }

@@ -6,12 +6,12 @@ import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExcept
 interface FailureJudge {
 
     /**
-     * Asks the program's handler, or decides as by default if there is none.
+     * Calls the uncaught exception handler, or applies the default if there is none.
      *
-     * @return REPLACE_THREAD if the task is to try again; otherwise the application has begun to shut down
+     * @return {@code REPLACE_THREAD} if the task should retry; otherwise shutdown has begun
      */
     StreamThreadExceptionResponse judge(RuntimeException failure);
 
-    /** Shuts the application down, because a worker cannot go on. */
+    /** Shuts the application down after an unrecoverable failure. */
     void shutDown(RuntimeException cause);
 }

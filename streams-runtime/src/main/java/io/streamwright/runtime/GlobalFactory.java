@@ -15,11 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Makes what keeps a program's global stores.
- *
- * <p>Thread-safe: holds nothing that changes.
- */
+/** Creates the task and the reader that maintain a topology's global stores. */
 final class GlobalFactory {
     /** Directory of the global stores, beside those of the tasks. */
     private static final String DIRECTORY = "global";
@@ -33,12 +29,9 @@ final class GlobalFactory {
     }
 
     /**
-     * Opens the stores, and makes what feeds them; empty if the program has no global ones.
+     * Opens the global stores and their reader, or returns empty if the topology has none.
      *
-     * @param inputs the partitions of their topics, with the store that each feeds
-     * @param log where the topics are
-     * @param support the application
-     * @param progress follows the restoring
+     * @param inputs the store name for each partition of the global topics
      */
     Optional<Opened> open(
             Map<TopicPartition, String> inputs, LogClient log, WorkerSupport support, RestoreProgress progress) {
@@ -77,15 +70,10 @@ final class GlobalFactory {
         return new GlobalTask(program.globals(), builders, environment, settings.task());
     }
 
-    /**
-     * Global stores at work. Owner: the loop that reads their topics.
-     *
-     * @param task keeps them
-     * @param reader feeds them
-     */
+    /** The open global stores and their reader, owned by the global thread. */
     record Opened(GlobalTask task, GlobalReader reader) {
 
-        /** Returns the stores of an application that may have none, for its tasks. */
+        /** Returns the tasks' view of the global stores, if any. */
         static TaskDefinition.GlobalStores stores(Optional<Opened> opened) {
             return opened.isPresent() ? opened.get().task() : TaskDefinition.GlobalStores.NONE;
         }

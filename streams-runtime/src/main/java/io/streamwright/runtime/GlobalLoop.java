@@ -5,27 +5,20 @@ import io.streamwright.runtime.reading.RunLoop;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the reader of global topics on one thread, and says when tasks may begin.
+ * Runs the reader of the global topics, and signals when tasks may start.
  *
- * <p>Owner: its thread; others may ask it to close.
+ * <p>Confined to the global thread, except where noted.
  */
 final class GlobalLoop {
     private final String name;
     private final GlobalReader reader;
     private final WorkerSupport support;
     private final RunLoop loop;
-    // Volatile: set by whoever closes the application, read each turn.
+    // Volatile: set by the closing thread.
     private volatile boolean closeRequested;
 
     private boolean workersStarted;
 
-    /**
-     * Makes a loop.
-     *
-     * @param name its thread's name
-     * @param reader does the work
-     * @param support the application around it
-     */
     GlobalLoop(String name, GlobalReader reader, WorkerSupport support) {
         this.name = name;
         this.reader = reader;
@@ -37,7 +30,7 @@ final class GlobalLoop {
         return name;
     }
 
-    /** Makes the loop end. Thread-safe. */
+    /** Asks the loop to stop. Thread-safe. */
     void requestClose() {
         closeRequested = true;
         reader.wakeup();
@@ -49,10 +42,10 @@ final class GlobalLoop {
     }
 
     /**
-     * Runs to the end: until it is asked to close. Never throws.
+     * Runs until a close is requested. Never throws.
      *
-     * @param whenReady called once, when all global stores are complete
-     * @param otherwise called instead, if the loop ends before
+     * @param whenReady called once, when all global stores are restored
+     * @param otherwise called instead if the loop stops before that
      */
     void run(Runnable whenReady, Runnable otherwise) {
         loop.run(() -> {}, () -> closeRequested, () -> step(whenReady), () -> close(otherwise));

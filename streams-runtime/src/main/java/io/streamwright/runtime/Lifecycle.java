@@ -16,10 +16,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLoggerFactory;
 
 /**
- * Where an application stands in its life, and which workers it waits for.
+ * The application's state machine, driven by the readiness and termination of its workers.
  *
- * <p>Thread-safe: one lock around a few fields; listeners are called without it, in the order of the changes, on a
- * thread that caused one.
+ * <p>Thread-safe. The listener is called outside the lock, in transition order, on a thread that caused a transition.
  */
 final class Lifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
@@ -41,11 +40,10 @@ final class Lifecycle {
     private @Nullable Thread teller;
 
     /**
-     * Makes the life of an application that is not started.
+     * Creates a life cycle in state {@code CREATED}.
      *
-     * @param applicationId for log lines
-     * @param release gives back what the application holds; called once, when the last worker has ended
-     * @param onChange called after each change of state; wakes whoever waits for one
+     * @param release frees the application's resources; called once, after the last worker has stopped
+     * @param onChange called after each transition, to wake waiting threads
      */
     Lifecycle(String applicationId, Runnable release, Runnable onChange) {
         this.applicationId = applicationId;
@@ -57,7 +55,7 @@ final class Lifecycle {
         return state;
     }
 
-    /** Returns what the application failed of; null if it did not. */
+    /** Returns the first failure, or null if there was none. */
     synchronized @Nullable Throwable failure() {
         return failure;
     }
@@ -70,28 +68,27 @@ final class Lifecycle {
         this.listener = newListener;
     }
 
-    /** The application starts; returns false if it was closed already. */
+    /** Enters {@code REBALANCING}, or returns false if the application is already closed. */
     boolean starting() {
         return move(State.REBALANCING, "start");
     }
 
-    /** Returns how many workers run. */
     synchronized int workersAlive() {
         return running.size();
     }
 
-    /** These workers are about to run. */
+    /** Registers workers that must become ready before the application is {@code RUNNING}. */
     synchronized void workersStarting(Set<String> names) {
         running.addAll(names);
         notReady.addAll(names);
     }
 
-    /** A worker is about to run beside others, without tasks; returns false, and does not wait for it, if the application is ending. */
+    /** Registers an additional worker without tasks, or returns false if the application is shutting down. */
     synchronized boolean workerJoining(String name) {
         return state.isRunningOrRebalancing() && running.add(name);
     }
 
-    /** Tasks are about to move between workers. */
+    /** Enters {@code REBALANCING} until these tasks are ready on their new workers. */
     void moving(Set<String> tasks) {
         synchronized (this) {
             notReady.addAll(tasks);
@@ -99,7 +96,7 @@ final class Lifecycle {
         move(State.REBALANCING, "tasks " + tasks + " move");
     }
 
-    /** The group is about to decide which tasks this instance runs. */
+    /** Enters {@code REBALANCING} until {@link #groupDecided} is called. */
     void awaitGroup() {
         synchronized (this) {
             notReady.add(GROUP);
@@ -107,17 +104,17 @@ final class Lifecycle {
         move(State.REBALANCING, "the group decides");
     }
 
-    /** The group has decided, and the tasks that come are known. */
+    /** Signals that the assignment has arrived and its new tasks are registered. */
     void groupDecided() {
         ready(GROUP);
     }
 
-    /** A task is to leave this instance: nobody waits for it any more. */
+    /** Stops waiting for a revoked task. */
     void leaving(String task) {
         ready(task);
     }
 
-    /** All tasks of a worker process, or a task does that has moved. */
+    /** Marks a worker or a moved task as ready, and enters {@code RUNNING} if it was the last. */
     void ready(String name) {
         synchronized (this) {
             if (!notReady.remove(name) || !notReady.isEmpty() || state != State.REBALANCING) {
@@ -128,10 +125,10 @@ final class Lifecycle {
     }
 
     /**
-     * The application is to end.
+     * Begins the shutdown.
      *
-     * @param cause null if it was asked to, else what it failed of
-     * @return whether the caller has to tell the workers: false if it is ending or has ended
+     * @param cause the failure, or null for a requested close
+     * @return whether the caller must stop the workers; false if shutdown had already begun
      */
     boolean ending(@Nullable Throwable cause) {
         State next = cause == null ? State.PENDING_SHUTDOWN : State.PENDING_ERROR;
@@ -161,7 +158,7 @@ final class Lifecycle {
         }
     }
 
-    /** A worker's thread has nothing more to do. */
+    /** Unregisters a stopped worker, and completes the shutdown if it was the last. */
     void workerEnded(String name, @Nullable RuntimeException cause) {
         boolean last;
         synchronized (this) {
@@ -176,7 +173,7 @@ final class Lifecycle {
         }
     }
 
-    /** Nothing runs any more, or nothing ever did: gives back what is held. */
+    /** Releases resources and enters the final state. No worker may be running. */
     void end() {
         try {
             release.run();
@@ -209,7 +206,7 @@ final class Lifecycle {
         return true;
     }
 
-    /** Goes to a state, if that is possible from here. Called with the lock. */
+    /** Makes the transition if it is valid. The caller holds the lock. */
     private boolean enter(State next) {
         if (!state.isValidTransition(next)) {
             return false;
@@ -225,7 +222,7 @@ final class Lifecycle {
         deliver();
     }
 
-    /** Reports changes in their order: whoever is reporting goes on with what others have added meanwhile. */
+    /** Delivers transitions in order. The delivering thread also handles those that others queue meanwhile. */
     private void deliver() {
         while (true) {
             Change change;
@@ -246,7 +243,7 @@ final class Lifecycle {
         }
     }
 
-    /** A listener that fails is the program's affair; the application's life goes on. */
+    /** Calls the listener. Its exceptions are logged and do not stop the application. */
     private void tell(Change change) {
         StateListener told;
         synchronized (this) {
@@ -267,7 +264,7 @@ final class Lifecycle {
         }
     }
 
-    /** Returns whether the calling thread is inside a listener: it must not wait for what it holds up. */
+    /** Returns whether the calling thread is in the listener, where awaiting shutdown would deadlock. */
     synchronized boolean isTelling() {
         return teller == Thread.currentThread();
     }

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds what a program lacks before anything is opened, all of it at once. Thread-safe: holds nothing. */
+/** Validates a topology before any resource is opened. */
 final class ProgramCheck {
     private static final Logger LOG = LoggerFactory.getLogger(ProgramCheck.class);
 
     private ProgramCheck() {}
 
     /**
-     * Checks a program against the settings it is to run with.
+     * Checks a topology against its configuration.
      *
-     * @throws TopologyException if it reads nothing, or a serde is missing; names every place
+     * @throws TopologyException if it has no source or serdes are missing; lists every affected node
      */
     static void check(Blueprint program, RuntimeSettings settings) {
         if (program.subTopologies().isEmpty() && program.globals().isEmpty()) {
@@ -60,9 +60,9 @@ final class ProgramCheck {
     }
 
     /**
-     * Checks that the program names its stores and internal topics, if the settings demand it.
+     * Checks that stores and internal topics have explicit names, if the configuration requires them.
      *
-     * @throws TopologyException names all that have generated names
+     * @throws TopologyException listing all generated names
      */
     static void checkNames(Topology topology, StreamsConfig config) {
         if (config.getBoolean(StreamsConfig.ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG)) {
@@ -70,7 +70,7 @@ final class ProgramCheck {
         }
     }
 
-    /** Returns what is to be said of each topic that is both written and read: its records may go round for ever. */
+    /** Returns a warning for each topic that is both written and read, since its records may loop forever. */
     static List<String> loops(Blueprint program) {
         Map<TopicRef, String> readers = new HashMap<>();
         program.subTopologies()

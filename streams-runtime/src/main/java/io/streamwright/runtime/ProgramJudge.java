@@ -10,14 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the program what to do about a failure; without an answer the application shuts down.
+ * Applies the uncaught exception handler's response to a failure. The default is to shut down.
  *
- * <p>Thread-safe: holds nothing that changes.
- *
- * @param applicationId the application
- * @param handler returns the program's handler; null if it has none
- * @param end makes the application shut down because of a failure
- * @param endOthers makes all instances shut down, for a reason
+ * @param handler supplies the user's handler, or null if none is set
+ * @param end shuts this instance down
+ * @param endOthers shuts all instances down with the given reason
  */
 record ProgramJudge(
         String applicationId,

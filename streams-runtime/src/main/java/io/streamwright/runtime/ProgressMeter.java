@@ -13,12 +13,10 @@ import java.util.function.IntSupplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Says how far an application is.
+ * Measures an instance's progress. Thread-safe.
  *
- * <p>Caught up is a statement about all tasks at one moment: their statuses are read, then the ends of their inputs, then the
- * statuses again. If nothing changed in between and every task had consumed its inputs to the end, nothing was left anywhere.
- *
- * <p>Thread-safe.
+ * <p>All tasks must be caught up at the same moment, so the meter reads their statuses, then the end offsets, then the
+ * statuses again. The instance is caught up if no status changed and no input lags.
  */
 final class ProgressMeter {
     private final StatusBoard board;
@@ -27,11 +25,9 @@ final class ProgressMeter {
     private final UpstreamMonitor upstream;
 
     /**
-     * Makes a meter.
+     * Creates a meter.
      *
-     * @param board where all of this instance's tasks report
-     * @param log says how far their inputs go
-     * @param tasks returns how many tasks this instance has, those that feed global stores included
+     * @param tasks supplies the number of local tasks, including the global task
      */
     ProgressMeter(StatusBoard board, LogClient log, IntSupplier tasks, UpstreamMonitor upstream) {
         this.upstream = upstream;

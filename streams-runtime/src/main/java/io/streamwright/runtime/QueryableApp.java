@@ -29,11 +29,9 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be asked of an application from outside of its topology: what its stores hold, who has them, how far they are.
+ * The interactive query API of {@link StreamsApp}: store contents, instance metadata and store lag.
  *
- * <p>Answers are made of committed data only, on the asking thread, beside the workers.
- *
- * <p>Thread-safe.
+ * <p>Queries see only committed data. They run on the calling thread, concurrently with processing. Thread-safe.
  */
 public abstract class QueryableApp {
     private final LocalTasks tasks = new LocalTasks();
@@ -41,7 +39,6 @@ public abstract class QueryableApp {
     private final MetadataQueries metadata;
     private final RestoreReports reports = new RestoreReports();
 
-    /** For {@link StreamsApp}. */
     QueryableApp(Blueprint program, StreamsConfig config) {
         Standing standing = new Standing(config.applicationId());
         HostInfo configured = HostInfo.buildFromEndpoint(config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG));
@@ -51,10 +48,10 @@ public abstract class QueryableApp {
         this.metadata = new MetadataQueries(queries, tasks, standing, config.applicationId(), host);
     }
 
-    /** Returns where the application stands in its life. */
+    /** Returns the current state of this instance. */
     public abstract StreamsApp.State state();
 
-    /** Returns what the application holds; null unless it runs. */
+    /** Returns the application's components, or null unless it is running or rebalancing. */
     abstract @Nullable RunningApp whileRunning();
 
     LocalTasks localTasks() {
@@ -66,7 +63,7 @@ public abstract class QueryableApp {
     }
 
     /**
-     * Has the restoring of stores reported.
+     * Sets the listener for the restoration of all state stores.
      *
      * @throws IllegalStateException if the application was started
      */
@@ -76,7 +73,7 @@ public abstract class QueryableApp {
     }
 
     /**
-     * Has reported what standby tasks load (KIP-988).
+     * Sets the listener for the progress of standby tasks (KIP-988).
      *
      * @throws IllegalStateException if the application was started
      */
@@ -92,51 +89,56 @@ public abstract class QueryableApp {
     }
 
     /**
-     * Looks into a store of this instance, in all its partitions or in one.
+     * Returns a read-only view of one or all local partitions of a store.
      *
-     * <p>What is returned stays good while the application runs: each look asks the tasks that have the store then, and sees what they
-     * had committed last. It can be shared by threads; its iterators belong to the thread that asks, see one commit of each task, and
-     * have to be closed. Serdes are called by the asking thread while the tasks use them, so they have to be thread-safe.
+     * <p>The view stays valid while the application runs: each read finds the tasks that currently host the store and
+     * sees their latest commit. Threads may share the view. An iterator belongs to the thread that created it, sees one
+     * commit of each task and must be closed. Serdes must be thread-safe, because queries and tasks use them
+     * concurrently.
      *
-     * <p>An application that has been started but is not ready lets you have the store; then each look throws, until it is:
-     * {@link io.streamwright.errors.StateStoreRestoringException} while a task is restored, which says how much is missing;
-     * {@link io.streamwright.errors.StreamsRebalancingException} while a task is not open, for example as it moves to another worker;
-     * {@link io.streamwright.errors.StateStoreMigratedException} if a task was closed during the look; and {@link
-     * io.streamwright.errors.StreamsStoppedException} once the application is closing. Null means that a key is not there.
+     * <p>The view can be obtained as soon as the application has started. A read returns null only for an absent key.
+     * If the store is unavailable, it throws:
      *
-     * @param storeQueryParameters which store, of what kind
-     * @param <T> how the store is seen
+     * <ul>
+     *   <li>{@link io.streamwright.errors.StateStoreRestoringException}, with the remaining lag, while a task restores;
+     *   <li>{@link io.streamwright.errors.StreamsRebalancingException} while a task is not open, for example when it
+     *       moves between workers;
+     *   <li>{@link io.streamwright.errors.StateStoreMigratedException} if a task was closed during the read;
+     *   <li>{@link io.streamwright.errors.StreamsStoppedException} once the application is closing.
+     * </ul>
+     *
+     * @param <T> the type of the view
      * @throws io.streamwright.errors.StreamsNotStartedException if the application was not started
      * @throws io.streamwright.errors.StreamsStoppedException if it is closing or closed
      * @throws io.streamwright.errors.UnknownStateStoreException if the topology has no such store
      * @throws io.streamwright.errors.InvalidStateStorePartitionException if there is no such partition
-     * @throws io.streamwright.errors.InvalidStateStoreException if the store is of another kind
+     * @throws io.streamwright.errors.InvalidStateStoreException if the store has a different type
      */
     public <T> T store(StoreQueryParameters<T> storeQueryParameters) {
         return queries.store(storeQueryParameters);
     }
 
     /**
-     * Asks a store of this instance, in some partitions or in all (KIP-796).
+     * Runs a query against some or all local partitions of a store (KIP-796).
      *
-     * <p>Each partition answers for itself, or says why it does not: {@link io.streamwright.query.FailureReason#NOT_ACTIVE} while it is
-     * opened or restored, {@code NOT_PRESENT} while its task is not open, {@code DOES_NOT_EXIST} if there is no such partition, {@code
-     * NOT_UP_TO_BOUND} if it has not seen yet what is asked for, {@code UNKNOWN_QUERY_TYPE} if its kind of store has no answer. The
-     * position of an answer is that of the commit that it shows. Iterators have to be closed.
+     * <p>Each partition returns a result or a failure reason: {@link io.streamwright.query.FailureReason#NOT_ACTIVE}
+     * while it is opening or restoring, {@code NOT_PRESENT} if its task is not open, {@code DOES_NOT_EXIST} if there is
+     * no such partition, {@code NOT_UP_TO_BOUND} if it has not reached the position bound, or {@code
+     * UNKNOWN_QUERY_TYPE} if the store does not support the query. A result carries the position of the commit that it
+     * reflects. Iterators must be closed.
      *
-     * @param request the question, and what may answer it
-     * @param <R> what the answer of a partition is
+     * @param <R> the result type of one partition
      * @throws io.streamwright.errors.UnknownStateStoreException if the topology has no such store
      * @throws io.streamwright.errors.StreamsNotStartedException if the application was not started
      * @throws io.streamwright.errors.StreamsStoppedException if it is closing or closed
-     * @throws io.streamwright.errors.StreamsRebalancingException if all partitions are asked and it is not known yet which there are
+     * @throws io.streamwright.errors.StreamsRebalancingException if all partitions are requested before they are known
      */
     public <R> StateQueryResult<R> query(StateQueryRequest<R> request) {
         return queries.query(request);
     }
 
     /**
-     * Returns all instances of the application and what they have: this one, once its tasks are known.
+     * Returns the host, stores and partitions of each instance of the application, once the tasks are known.
      *
      * @throws io.streamwright.errors.StreamsNotStartedException if the application was not started
      * @throws IllegalStateException if it is closing or closed
@@ -156,11 +158,9 @@ public abstract class QueryableApp {
     }
 
     /**
-     * Returns who has a key of a store, if the store's input is partitioned by the hash of the serialized key, as it is by default.
+     * Returns the partition and the hosts of a store's key, assuming default partitioning by key hash.
      *
-     * @param storeName the store
-     * @param key the key
-     * @param keySerializer the input's
+     * @param keySerializer the key serializer of the store's input topic
      * @return {@link KeyQueryMetadata#NOT_AVAILABLE} if the tasks are not known yet
      * @throws io.streamwright.errors.UnknownStateStoreException if the topology has no such store
      * @throws io.streamwright.errors.StreamsNotStartedException if the application was not started
@@ -171,9 +171,9 @@ public abstract class QueryableApp {
     }
 
     /**
-     * The same for a serializer that writes headers, or reads them.
+     * Returns the partition and the hosts of a store's key, for a serializer that uses headers.
      *
-     * @param headers those of the input record
+     * @param headers the headers of the input record
      */
     public <K> KeyQueryMetadata queryMetadataForKey(
             String storeName, K key, Headers headers, Serializer<K> keySerializer) {
@@ -181,9 +181,9 @@ public abstract class QueryableApp {
     }
 
     /**
-     * Returns who has a key of a store whose input is partitioned by a partitioner of the program's.
+     * Returns the partition and the hosts of a store's key, for input written with a custom partitioner.
      *
-     * @param partitioner must choose one partition; it is given no value
+     * @param partitioner called with a null value; must choose exactly one partition
      * @throws IllegalArgumentException if it chooses none or several
      */
     public <K> KeyQueryMetadata queryMetadataForKey(
@@ -192,16 +192,19 @@ public abstract class QueryableApp {
     }
 
     /**
-     * The same for a partitioner that looks at headers.
+     * Returns the partition and the hosts of a store's key, for a custom partitioner that uses headers.
      *
-     * @param headers those of the input record
+     * @param headers the headers of the input record
      */
     public <K> KeyQueryMetadata queryMetadataForKey(
             String storeName, K key, Headers headers, StreamPartitioner<? super K, ?> partitioner) {
         return metadata.ofKey(storeName, key, headers, partitioner);
     }
 
-    /** Returns the workers of this instance and their tasks, and the loop that keeps copies if there is one; none unless the application runs. */
+    /**
+     * Returns this instance's worker threads and its standby thread, if any, with their tasks. The set is empty unless
+     * the application is running or rebalancing.
+     */
     public Set<ThreadMetadata> metadataForLocalThreads() {
         RunningApp app = whileRunning();
         if (app == null) {
@@ -214,8 +217,8 @@ public abstract class QueryableApp {
     }
 
     /**
-     * Returns how far the partitions of stores are behind their changelogs, by store, then partition; none unless the application runs.
-     * Stores without a changelog are left out.
+     * Returns the changelog lag of the local stores, by store name and partition. Stores without a changelog are
+     * omitted. The map is empty unless the application is running or rebalancing.
      */
     public Map<String, Map<Integer, LagInfo>> allLocalStorePartitionLags() {
         RunningApp app = whileRunning();
@@ -223,12 +226,11 @@ public abstract class QueryableApp {
     }
 
     /**
-     * Returns the ids under which brokers of Apache Kafka keep the metrics that the application's clients push to them (KIP-1076).
+     * Returns the telemetry ids that the brokers assigned to the application's Kafka clients (KIP-1076).
      *
-     * @param timeout how long to wait for brokers that are yet to give ids
-     * @throws IllegalStateException if the application does not run
+     * @throws IllegalStateException if the application is not running
      * @throws IllegalArgumentException if the timeout is negative
-     * @throws org.apache.kafka.common.errors.TimeoutException if not all ids are there in time
+     * @throws org.apache.kafka.common.errors.TimeoutException if an id is not assigned within the timeout
      */
     public ClientInstanceIds clientInstanceIds(Duration timeout) {
         if (timeout.isNegative()) {
@@ -241,7 +243,7 @@ public abstract class QueryableApp {
         return app.log().clientInstanceIds(timeout);
     }
 
-    /** Where this application stands. Thread-safe. */
+    /** Exposes the application's state to queries. */
     private final class Standing implements AppStanding {
         private final String applicationId;
 

@@ -10,11 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Passes the restoring of stores on to the log and to the program's listener.
- *
- * <p>Thread-safe: called by all workers.
- */
+/** Logs restoration progress and forwards it to the user's listener. Thread-safe. */
 final class RestoreReports implements RestoreProgress {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreReports.class);
 
@@ -26,7 +22,6 @@ final class RestoreReports implements RestoreProgress {
         listener = newListener;
     }
 
-    /** Returns what does the same for copies of other instances' tasks. */
     StandbyReports ofStandbys() {
         return ofStandbys;
     }

@@ -16,13 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a started application holds.
- *
- * <p>Thread-safe: filled by the starting thread, read by any.
- */
+/** The components of a started application. Set by the starting thread, and readable by any thread. */
 final class RunningApp {
-    /** How long the group may take to tell all instances that they are to stop. */
+    /** How long to wait for a shutdown request to reach the other instances. */
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
     private final LogClient log;
@@ -36,7 +32,7 @@ final class RunningApp {
     private volatile @Nullable Standbys standbys;
     private volatile @Nullable GlobalTask globalTask;
     private volatile @Nullable GlobalLoop globalLoop;
-    // Volatile: set by whoever closes the application, read by whoever releases it.
+    // Volatile: set by the closing thread, read by the releasing thread.
     private volatile boolean keepsPlace;
 
     RunningApp(LogClient log) {
@@ -51,7 +47,7 @@ final class RunningApp {
         seat = made;
     }
 
-    /** Lets all instances know that they are to stop. */
+    /** Asks all instances to shut down, through a rebalance. */
     void stopAll(String reason) {
         GroupSeat taken = seat;
         GroupMembership joined = membership;
@@ -96,12 +92,12 @@ final class RunningApp {
         standbys = made;
     }
 
-    /** Returns how the loop is called that keeps copies; empty while the application is starting. */
+    /** Returns the name of the standby thread; empty during startup. */
     Optional<String> standbyName() {
         return Optional.ofNullable(standbys).map(Standbys::name);
     }
 
-    /** Returns what tasks see of the global stores, which may be opened later. */
+    /** Returns the tasks' view of the global stores, which may be opened later. */
     TaskDefinition.GlobalStores globalStores() {
         return (name, reader) -> {
             GlobalTask stores = globalTask;
@@ -113,20 +109,20 @@ final class RunningApp {
         return required(workers);
     }
 
-    /** Returns how many workers there are to be: as many as the settings say while the application is starting. */
+    /** Returns the target number of workers, or the configured number during startup. */
     int wantedWorkers(int ofSettings) {
         WorkerPool pool = workers;
         return pool == null ? ofSettings : pool.wantedWorkers();
     }
 
-    /** Adds a worker, and has the group look whether this instance is to run more tasks. */
+    /** Adds a worker and requests a rebalance. */
     Optional<String> addWorker() {
         Optional<String> added = workers().add();
         added.ifPresent(any -> tellGroup());
         return added;
     }
 
-    /** Removes a worker, and has the group look whether this instance is to run fewer tasks. */
+    /** Removes a worker and requests a rebalance. */
     Optional<Worker> removeWorker() {
         Optional<Worker> removed = workers().remove();
         removed.ifPresent(any -> tellGroup());
@@ -145,13 +141,13 @@ final class RunningApp {
         return pool == null ? List.of() : pool.assignment();
     }
 
-    /** Takes the global stores over, and what feeds them. */
+    /** Takes ownership of the global task and its loop. */
     void global(GlobalTask task, GlobalLoop loop) {
         globalTask = task;
         globalLoop = loop;
     }
 
-    /** Starts all loops: workers begin when the global stores are complete, if there are any. */
+    /** Starts the threads. Workers start only after any global stores are restored. */
     void startLoops() {
         WorkerPool pool = workers();
         GlobalLoop loop = globalLoop;
@@ -173,7 +169,7 @@ final class RunningApp {
                 || (copies != null && copies.isCurrent());
     }
 
-    /** The place in the group is to be kept when the application is closed. */
+    /** Makes the instance remain in the group when it closes. */
     void keepPlace() {
         keepsPlace = true;
     }
@@ -200,7 +196,7 @@ final class RunningApp {
         }
     }
 
-    /** Closes the global stores, leaves the group and gives the log back; the first failure is thrown when all is done. */
+    /** Closes the global stores, the membership and the log client, then throws the first failure, if any. */
     void release() {
         List<Runnable> steps = new ArrayList<>(backgroundStops);
         GlobalTask stores = globalTask;

@@ -17,16 +17,13 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the engine takes from an application's configuration. Immutable.
+ * The runtime's settings, derived from the application's configuration.
  *
- * @param applicationId the application's id
- * @param configs all settings, as processors may ask for them
- * @param stateDirectory where its tasks keep their stores
- * @param workers how its workers run
- * @param offsetReset where sources begin that do not say it themselves; null if the configuration does not either
- * @param keySerde makes the default key serde; gives null if none is configured
- * @param valueSerde makes the default value serde; gives null if none is configured
- * @param task limits of all tasks together where they are in bytes, else of each
+ * @param configs the original properties, as exposed to processors
+ * @param offsetReset the default reset policy of sources; null if none is configured
+ * @param keySerde supplies the default key serde, or null if none is configured
+ * @param valueSerde supplies the default value serde, or null if none is configured
+ * @param task byte limits are totals for all tasks; other limits are per task
  */
 record RuntimeSettings(
         String applicationId,
@@ -55,13 +52,11 @@ record RuntimeSettings(
                 .anyMatch(prefix -> config.originals().containsKey(prefix + "auto.offset.reset"));
     }
 
-    /** Returns these settings with another handler of transaction errors. */
     RuntimeSettings with(TransactionErrorHandler handler) {
         return new RuntimeSettings(
                 applicationId, configs, stateDirectory, workers.with(handler), offsetReset, keySerde, valueSerde, task);
     }
 
-    /** Makes the application's metrics. */
     AppMetrics metrics(StreamsConfig config) {
         return new AppMetrics(workers.namePrefix(), config.metricConfig(), config.metricsReporters());
     }

@@ -12,12 +12,7 @@ import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The calls of the log with which an application begins: one that fails and may be retried is made again, for at most {@code
- * task.timeout.ms}.
- *
- * <p>Thread-safe.
- */
+/** Retries log calls that fail with a retriable error during startup, for up to {@code task.timeout.ms}. */
 final class StartCalls {
     private static final Logger LOG = LoggerFactory.getLogger(StartCalls.class);
 
@@ -26,9 +21,9 @@ final class StartCalls {
     private final BooleanSupplier goesOn;
 
     /**
-     * Makes no call yet.
+     * Creates the retry policy.
      *
-     * @param goesOn returns whether calls are still of use: false if the application is being closed meanwhile
+     * @param goesOn returns false once the application is closing, which stops the retries
      */
     StartCalls(ErrorRules rules, Clock clock, BooleanSupplier goesOn) {
         this.rules = rules;
@@ -37,10 +32,9 @@ final class StartCalls {
     }
 
     /**
-     * Makes a call.
+     * Runs a call with retries and returns its result.
      *
-     * @param what for the log line, for example {@code join the group}
-     * @return what the call returns
+     * @param what describes the call in log messages, for example {@code join the group}
      */
     <T> T make(String what, Supplier<T> call) {
         long endMs = nowMs() + rules.taskTimeoutMs();

@@ -10,15 +10,15 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * How the tasks of an application stand, as their workers last said.
+ * The latest reported status of each local task.
  *
- * <p>Thread-safe: one lock, taken once for each batch of work, never on the way of a record.
+ * <p>Thread-safe. The lock is taken once per batch of work, never per record.
  */
 final class StatusBoard {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Map<TaskId, TaskStatus> statuses = new HashMap<>();
-    /** What tasks had counted before they moved. */
+    /** The accumulated counters of tasks that have moved. */
     private TaskCounters former = TaskCounters.NONE;
 
     private long version;
@@ -35,7 +35,7 @@ final class StatusBoard {
         }
     }
 
-    /** A task was closed to be opened by another worker: what it has counted stays counted. */
+    /** Removes the status of a task that left its worker, keeping its counters in the totals. */
     void moved(TaskId task) {
         lock.lock();
         try {
@@ -50,7 +50,7 @@ final class StatusBoard {
         }
     }
 
-    /** Makes everybody who waits look again, because something else has changed. */
+    /** Wakes all waiting threads after a change outside the board. */
     void signal() {
         lock.lock();
         try {
@@ -84,15 +84,13 @@ final class StatusBoard {
         }
     }
 
-    /** One task's report. */
     record TaskStatusReport(TaskId task, TaskStatus status) {}
 
     /**
-     * All statuses at one moment.
+     * The statuses of all open tasks at one moment.
      *
-     * @param version grows with each change
-     * @param statuses of the tasks that are open
-     * @param former what tasks had counted before they moved
+     * @param version increases with each change
+     * @param former the accumulated counters of tasks that have moved
      */
     record Snapshot(long version, Map<TaskId, TaskStatus> statuses, TaskCounters former) {}
 }

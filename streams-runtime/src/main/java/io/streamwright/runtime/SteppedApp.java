@@ -34,11 +34,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an application by hand: the worker, tasks and transactions of {@link StreamsApp}, on the calling thread, one turn at a time.
+ * Runs the worker, tasks and transactions of a {@link StreamsApp} step by step on the calling thread.
  *
- * <p>It never waits: who wants time to pass moves the clock. A task that fails stays as it is until {@link #resume}.
- *
- * <p>Owner: the thread that starts it.
+ * <p>It never blocks; the caller advances the clock. A failed task stays failed until {@link #resume}. Confined to the
+ * thread that starts it.
  */
 public final class SteppedApp {
     private final Blueprint program;
@@ -51,13 +50,10 @@ public final class SteppedApp {
     private @Nullable RuntimeException failure;
 
     /**
-     * Makes an application that is not started.
+     * Creates an application without starting it.
      *
-     * @param topology what it runs
-     * @param config its settings; how many workers there are and how long they wait is ignored
-     * @param log where it reads and writes; stays open
-     * @param stateDirectory where its stores are kept
-     * @param clock the time
+     * @param config the configuration; thread count and poll timeout are ignored
+     * @param log the log client, which the caller must close
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
     public SteppedApp(Topology topology, StreamsConfig config, LogClient log, Path stateDirectory, Clock clock) {
@@ -71,7 +67,7 @@ public final class SteppedApp {
         this.metrics = new AppMetrics(settings.applicationId(), config.metricConfig(), List.of());
     }
 
-    /** Nothing waits or draws lots. */
+    /** Returns deterministic settings: one worker, no poll timeout and no jitter. */
     private static RuntimeSettings byHand(RuntimeSettings given, Path stateDirectory) {
         ErrorRules errors = given.workers().errors();
         return new RuntimeSettings(
@@ -97,10 +93,10 @@ public final class SteppedApp {
     }
 
     /**
-     * Creates missing internal topics, joins the group and makes the tasks; the first turns get them ready. A call of the log that fails
-     * is not made again: nothing was started then.
+     * Joins the group and creates missing internal topics and the tasks, which initialize during the first steps. A
+     * failed log call is not retried and leaves the application stopped.
      *
-     * @throws IllegalStateException if it runs
+     * @throws IllegalStateException if the application is already running
      * @throws io.streamwright.errors.MissingSourceTopicException if source topics do not exist
      */
     public void start() {
@@ -167,7 +163,7 @@ public final class SteppedApp {
         }
     }
 
-    /** Returns the metrics of the application; they go on counting when it is stopped and started again. */
+    /** Returns the application's metrics, which are not reset by a restart. */
     public StreamsMetrics metrics() {
         return metrics;
     }
@@ -177,10 +173,7 @@ public final class SteppedApp {
         return running != null;
     }
 
-    /**
-     * One turn: of what feeds the global stores, then of the worker, which begins when these are complete. Returns whether there was
-     * anything to do.
-     */
+    /** Steps the global reader and, once global stores are restored, the worker. Returns whether work was done. */
     public boolean step() {
         Running current = required();
         GlobalReader global = current.globalReader();
@@ -191,12 +184,12 @@ public final class SteppedApp {
         return fed || worked;
     }
 
-    /** Handles the answers of the log that have arrived, and nothing else. */
+    /** Handles pending log responses without processing input. */
     public void takeAnswers() {
         required().worker.takeAnswers();
     }
 
-    /** Returns for how many milliseconds of the clock that never goes back something waits after a failure; 0 if nothing does. */
+    /** Returns the milliseconds of monotonic time until the next retry backoff ends, or 0 if there is none. */
     public long waitsMs() {
         long nowMs = nowMs();
         Running current = required();
@@ -212,7 +205,7 @@ public final class SteppedApp {
         return current == null ? List.of() : current.worker.tasks();
     }
 
-    /** Returns the global stores as the processors that keep them use them, by name; empty if it does not run. */
+    /** Returns the writable global stores by name; empty if the application is stopped. */
     public Map<String, StateStore> globalStores() {
         Running current = running;
         return current == null || current.globals == null
@@ -220,7 +213,7 @@ public final class SteppedApp {
                 : current.globals.task().stores();
     }
 
-    /** Returns what a task, or reading, failed of since the last call; further failures are suppressed ones of the first. */
+    /** Returns and clears the first task or read failure. Later ones are attached as suppressed exceptions. */
     public Optional<RuntimeException> takeFailure() {
         Optional<RuntimeException> taken = Optional.ofNullable(failure);
         failure = null;
@@ -236,12 +229,12 @@ public final class SteppedApp {
         tasks().forEach(task -> task.resume(nowMs()));
     }
 
-    /** Commits, in the next turns, what is not committed. */
+    /** Asks all tasks to commit during the next steps. */
     public void requestCommit() {
         tasks().forEach(task -> task.requestCommit(nowMs()));
     }
 
-    /** Takes back what is not committed, at the next answers of the log. */
+    /** Starts aborting all open transactions. The aborts complete when the log's responses are handled. */
     public void abort(Throwable cause) {
         tasks().forEach(task -> task.abort(cause, nowMs()));
         GlobalReader global = required().globalReader();
@@ -251,9 +244,9 @@ public final class SteppedApp {
     }
 
     /**
-     * Ends it at once: what is not committed is dropped. It can be started again.
+     * Stops immediately, discarding uncommitted work. The application can be restarted.
      *
-     * @throws RuntimeException the first failure, for example of a processor that is closed; everything is closed then, too
+     * @throws RuntimeException the first failure, thrown after everything has been closed
      */
     public void stop() {
         Running stopped = required();
@@ -264,7 +257,7 @@ public final class SteppedApp {
         }
     }
 
-    /** Deletes the stores' files; it must not run. */
+    /** Deletes the local state. The application must be stopped. */
     public void cleanUp() {
         new StateDirectory(settings.stateDirectory()).delete();
     }
@@ -281,7 +274,7 @@ public final class SteppedApp {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
 
-    /** What there is between start and stop. Owner: as the application. */
+    /** The components that exist between start and stop. */
     private record Running(
             Worker worker,
             UpstreamMonitor upstream,
@@ -298,7 +291,7 @@ public final class SteppedApp {
             return globals == null ? null : globals.reader();
         }
 
-        /** Returns what is to be closed behind the worker, in order. */
+        /** Returns the close actions to run after closing the worker, in order. */
         List<Runnable> closings() {
             return globals == null
                     ? List.of(membership::close)
@@ -306,7 +299,7 @@ public final class SteppedApp {
         }
     }
 
-    /** Keeps failures for whoever steps. */
+    /** Collects failures for {@link SteppedApp#takeFailure}. */
     private final class Keeper implements FailureJudge {
         @Override
         public StreamThreadExceptionResponse judge(RuntimeException newFailure) {

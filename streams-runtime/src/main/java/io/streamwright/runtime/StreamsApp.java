@@ -28,7 +28,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a topology: what {@code KafkaStreams} is to Kafka Streams.
+ * Runs a topology as one instance of an application; the counterpart of {@code KafkaStreams}.
  *
  * <pre>{@code
  * try (StreamsApp app = new StreamsApp(builder.build(), settings)) {
@@ -37,12 +37,11 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Everything that a task consumes, stores and writes is one transaction. After a kill it goes on where its last commits left it.
- *
- * <p>Thread-safe.
+ * <p>Each task commits its input offsets, store updates and output in one transaction, and resumes from its last commit
+ * after a crash. Thread-safe.
  */
 public class StreamsApp extends QueryableApp implements AutoCloseable {
-    /** Input may be written without any task noticing at once, so waiting looks again without being told. */
+    /** How often {@link #awaitCaughtUp} rechecks, since input can change without any task reporting it. */
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
     private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
@@ -55,18 +54,17 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     private final AppMetrics metrics;
     private final StatusBoard board = new StatusBoard();
     private final Clock clock = Clock.system();
-    // Volatile: set by the starting thread or any other, read by any that closes, asks, judges or works.
+    // Volatile: may be set and read by any thread.
     private volatile @Nullable RunningApp running;
     private volatile @Nullable StreamsUncaughtExceptionHandler handler;
     private volatile @Nullable TransactionErrorHandler transactionHandler;
     private volatile boolean paused;
 
     /**
-     * Makes an application; nothing is opened before {@link #start}.
+     * Creates an application. No resources are opened until {@link #start}.
      *
-     * @param topology what it runs
-     * @param props its settings, see {@link StreamsConfig}
-     * @throws org.apache.kafka.common.config.ConfigException if a setting cannot work; names it and what to do
+     * @param props the configuration; see {@link StreamsConfig}
+     * @throws org.apache.kafka.common.config.ConfigException if a setting is invalid
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
     public StreamsApp(Topology topology, Properties props) {
@@ -74,12 +72,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Makes an application on a log of the caller's choice; nothing is opened before {@link #start}.
+     * Creates an application with a custom log provider. No resources are opened until {@link #start}.
      *
-     * @param topology what it runs
-     * @param props its settings, see {@link StreamsConfig}
-     * @param logProvider opens the log at {@code bootstrap.servers}; the application closes what it has opened
-     * @throws org.apache.kafka.common.config.ConfigException if a setting cannot work; names it and what to do
+     * @param props the configuration; see {@link StreamsConfig}
+     * @param logProvider opens the client for {@code bootstrap.servers}, which the application later closes
+     * @throws org.apache.kafka.common.config.ConfigException if a setting is invalid
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
     public StreamsApp(Topology topology, Properties props, LogProvider logProvider) {
@@ -87,10 +84,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Makes an application; nothing is opened before {@link #start}.
+     * Creates an application. No resources are opened until {@link #start}.
      *
-     * @param topology what it runs
-     * @param config its settings
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
     public StreamsApp(Topology topology, StreamsConfig config) {
@@ -98,11 +93,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Makes an application on a log of the caller's choice, such as one that fails in a test; nothing is opened before {@link #start}.
+     * Creates an application with a custom log provider, for example to inject faults in a test. No resources are
+     * opened until {@link #start}.
      *
-     * @param topology what it runs
-     * @param config its settings
-     * @param logProvider opens the log, whether or not it accepts the address; the application closes what it has opened
+     * @param logProvider opens the log client, which the application later closes; used even if it does not accept the
+     *     address
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
     public StreamsApp(Topology topology, StreamsConfig config, LogProvider logProvider) {
@@ -122,13 +117,14 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Starts the application: opens the log, creates missing internal topics, takes the tasks up and lets them run. It returns
-     * when they have begun. Unless a daemon thread calls this, the process stays alive until the application ends.
+     * Connects to the log, creates missing internal topics, joins the group and starts processing in the background. If
+     * startup fails, nothing is left running. Unless called from a daemon thread, this keeps the JVM alive until the
+     * application stops.
      *
-     * @throws IllegalStateException if it was started before
-     * @throws io.streamwright.errors.MissingSourceTopicException if source topics do not exist; nothing runs
-     * @throws StreamsException if internal topics do not fit the program; nothing runs
-     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the log cannot be opened; nothing runs
+     * @throws IllegalStateException if the application was already started or closed
+     * @throws io.streamwright.errors.MissingSourceTopicException if source topics do not exist
+     * @throws StreamsException if existing internal topics do not match the topology
+     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the log cannot be opened
      */
     public synchronized void start() {
         if (lifecycle.state() != State.CREATED || !lifecycle.starting()) {
@@ -187,13 +183,13 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         return state().isRunningOrRebalancing() ? running : null;
     }
 
-    /** Returns why the application ended in {@link State#ERROR}, or what failed while it was closing; empty if nothing did. */
+    /** Returns the exception that led to {@link State#ERROR} or occurred during shutdown, if any. */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(lifecycle.failure());
     }
 
     /**
-     * Has every change of state reported, on the thread that causes it.
+     * Sets the listener for state transitions. It is called in order, on a thread that caused a transition.
      *
      * @throws IllegalStateException if the application was started
      */
@@ -202,7 +198,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Says what to do when a task fails by itself or by the program's code; without one the application shuts down.
+     * Sets the handler for task failures, including exceptions from user code. The default is to shut down.
      *
      * @throws IllegalStateException if the application was started
      */
@@ -212,7 +208,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Says what is done about errors of tasks' transactions, instead of the one that {@code transaction.error.handler} names.
+     * Sets the handler for transaction errors, overriding {@code transaction.error.handler}.
      *
      * @throws IllegalStateException if the application was started
      */
@@ -221,7 +217,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         transactionHandler = newHandler;
     }
 
-    /** Stops taking input, without giving tasks up; what is open is committed. */
+    /** Stops fetching input until {@link #resume}. Tasks stay assigned, and open transactions still commit. */
     public void pause() {
         pause(true);
     }
@@ -245,27 +241,28 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Adds a worker, which takes over some of the others' tasks. A task that moves is committed and closed first; meanwhile its stores
-     * cannot be asked.
+     * Adds a worker thread, which takes over tasks from the others. A task is committed and closed before it moves, and
+     * its stores cannot be queried during the move.
      *
-     * @return the worker's name; empty if the application does not run
+     * @return the thread's name, or empty if the application is not running
      */
     public Optional<String> addStreamThread() {
         RunningApp app = whileRunning();
         return app == null ? Optional.empty() : app.addWorker();
     }
 
-    /** As {@link #removeStreamThread(Duration)}, however long it takes. */
+    /** Like {@link #removeStreamThread(Duration)}, without a timeout. */
     public Optional<String> removeStreamThread() {
         return removeStreamThread(FOREVER);
     }
 
     /**
-     * Removes a worker, whose tasks go over to the others, and waits until it has ended. Called by a worker, it does not wait.
+     * Removes a worker thread, moves its tasks to the others and waits for it to stop. Does not wait when called from
+     * one of the application's threads.
      *
-     * @param timeout how long to wait; the removing goes on behind it
-     * @return the worker's name; empty if the application does not run, or has one worker only
-     * @throws TimeoutException if the worker has not ended in time
+     * @param timeout the maximum wait, after which the removal continues in the background
+     * @return the thread's name, or empty if the application is not running or has only one worker
+     * @throws TimeoutException if the thread has not stopped in time
      */
     public Optional<String> removeStreamThread(Duration timeout) {
         RunningApp app = whileRunning();
@@ -280,15 +277,15 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         return removed.map(Worker::name);
     }
 
-    /** Returns the application's metrics as they are now: an unmodifiable view that follows what is added and removed. */
+    /** Returns a live, unmodifiable view of the application's metrics. */
     public Map<MetricName, ? extends Metric> metrics() {
         return metrics.metrics();
     }
 
     /**
-     * Returns how far the application is.
+     * Returns this instance's record counts, transaction counts and input lag.
      *
-     * @throws IllegalStateException if it does not run
+     * @throws IllegalStateException if the application is not running
      */
     public AppProgress progress() {
         RunningApp app = whileRunning();
@@ -300,10 +297,9 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Waits until the application is running, and everything on its input topics is processed and committed.
+     * Waits until this instance is running and has processed and committed all its input.
      *
-     * @param timeout how long at most
-     * @return whether it is; false if the timeout has passed
+     * @return true if it caught up, false if the timeout elapsed
      * @throws StreamsException if the application fails or is closed meanwhile
      */
     public boolean awaitCaughtUp(Duration timeout) throws InterruptedException {
@@ -334,7 +330,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
             if (state().isRunningOrRebalancing()) {
                 throw e;
             }
-            return false; // it is being closed meanwhile, which the next look at its state says
+            return false; // closed concurrently; the caller's next state check reports it
         }
     }
 
@@ -353,11 +349,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Commits what is open, closes all tasks and gives the log back. Called by a listener, or by one of the
-     * application's own threads, it does not wait.
+     * Commits open transactions, then closes all tasks and the log client. Does not wait when called from a listener or
+     * one of the application's threads.
      *
-     * @param timeout how long to wait; the closing goes on behind it
-     * @return whether everything is closed
+     * @param timeout the maximum wait, after which the shutdown continues in the background
+     * @return whether the shutdown has completed
      * @throws IllegalArgumentException if the timeout is negative
      */
     public boolean close(Duration timeout) {
@@ -378,11 +374,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * As {@link #close(Duration)}, without a bound if the options have none. Other instances get the tasks at once, unless this one is to
-     * {@linkplain CloseOptions.GroupMembershipOperation#REMAIN_IN_GROUP keep its place} because it comes back soon. On a log that runs in
-     * this process there are no others, and no place to keep.
+     * Like {@link #close(Duration)}, but waits indefinitely if the options have no timeout. The tasks are reassigned
+     * immediately unless the instance {@linkplain CloseOptions.GroupMembershipOperation#REMAIN_IN_GROUP remains in the
+     * group} for a quick restart. That option has no effect on the embedded log.
      *
-     * @return whether everything is closed
+     * @return whether the shutdown has completed
      * @throws IllegalArgumentException if the timeout is negative
      */
     public boolean close(CloseOptions options) {
@@ -408,15 +404,15 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         new StateDirectory(settings.stateDirectory()).delete();
     }
 
-    /** The states of an application's life, those of {@code KafkaStreams.State}. */
+    /** The life cycle states of an instance, as in {@code KafkaStreams.State}. */
     public enum State {
-        /** Made, not started. */
+        /** Created but not started. */
         CREATED,
         /** Tasks are being opened and restored. */
         REBALANCING,
-        /** All tasks process. */
+        /** All assigned tasks are ready to process records. */
         RUNNING,
-        /** Closing because it was asked to. */
+        /** Shutting down after a call to {@code close}. */
         PENDING_SHUTDOWN,
         /** Closed. */
         NOT_RUNNING,
@@ -467,14 +463,12 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         }
     }
 
-    /** Told of changes of state. */
+    /** Receives the application's state transitions. */
     @FunctionalInterface
     public interface StateListener {
         /**
-         * The state has changed. Must return soon; may call {@link StreamsApp#close}, which then does not wait.
-         *
-         * @param newState what it is
-         * @param oldState what it was
+         * Called after a state transition. Must return quickly. It may call {@link StreamsApp#close}, which then does
+         * not block.
          */
         void onChange(State newState, State oldState);
     }

@@ -40,13 +40,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Makes tasks as an application's program and settings ask for them.
- *
- * <p>Thread-safe: holds nothing that changes; each worker makes its own tasks with it.
- */
+/** Creates tasks from the topology and the configuration. Shared by all workers. */
 final class TaskFactory {
-    /** How long opening a transactional id may keep a worker from its other tasks; then it is tried again. */
+    /** How long one attempt to open a transactional id may take before it is retried. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
 
     private static final int MAX_ADDED_TASKS = 10_000;
@@ -93,12 +89,9 @@ final class TaskFactory {
     }
 
     /**
-     * Makes a task that is not open yet.
+     * Creates a task that is not open yet.
      *
-     * @param planned what to run
-     * @param input feeds it
-     * @param events takes the log's answers to the worker's mailbox
-     * @param support the application around its worker
+     * @param events posts log responses to the worker's mailbox
      */
     Task create(PlannedTask planned, TaskInput input, Consumer<TransactionEvent> events, WorkerSupport support) {
         TaskId id = planned.id();
@@ -126,9 +119,9 @@ final class TaskFactory {
     }
 
     /**
-     * Opens the stores of a task that runs elsewhere.
+     * Creates a standby task and opens its stores.
      *
-     * @throws io.streamwright.errors.LockException if somebody else has them open
+     * @throws io.streamwright.errors.LockException if the stores are already open elsewhere
      */
     StandbyTask createStandby(PlannedTask planned, WorkerSupport support) {
         return new StandbyTask(definition(planned), environment(planned, support), taskSettings);
@@ -183,7 +176,7 @@ final class TaskFactory {
         return offsetHistory;
     }
 
-    /** Makes what drops consumed records of the program's repartition topics. */
+    /** Creates a purger for the consumed records of repartition topics. */
     RepartitionPurge purge() {
         return new RepartitionPurge(
                 log.topics(),

@@ -44,14 +44,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the tasks it owns, turn by turn, on one thread.
+ * Runs a set of tasks in turn on one thread.
  *
- * <p>Owner: its thread; others leave {@link WorkerMessage}s.
+ * <p>Confined to that thread, except where noted. Other threads post {@link WorkerMessage}s.
  */
 final class Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
-    /** Answers of the log: one for each transaction in flight, and a few messages of the application. */
+    /** Mailbox capacity per task, for the pending log response and a few control messages. */
     private static final int MESSAGES_PER_TASK = 4;
 
     private static final int MESSAGES_OF_APPLICATION = 64;
@@ -72,7 +72,7 @@ final class Worker {
     private final Map<TaskId, ScheduledTask> tasks = new LinkedHashMap<>();
     /** Tasks that were taken from another worker and are not ready yet. */
     private final Set<TaskId> arriving = new HashSet<>();
-    /** Who gets tasks that are being closed, or that have not even come; a task may come and go several times. */
+    /** The recipients of outgoing tasks, in order. A task can be reassigned several times before it arrives. */
     private final Map<TaskId, Deque<Consumer<PlannedTask>>> leaving = new HashMap<>();
 
     private final CommitScheduler commits;
@@ -98,18 +98,10 @@ final class Worker {
     private boolean closing;
     private boolean retiring;
     private long readNotBeforeMs = Long.MIN_VALUE;
-    // Volatile: set by whoever closes the application, read each turn.
+    // Volatile: set by the closing thread.
     private volatile boolean closeRequested;
 
-    /**
-     * Makes a worker; its tasks are made by {@link #start}.
-     *
-     * @param name its thread's name
-     * @param first the tasks it owns; others may come
-     * @param factory makes them
-     * @param reader feeds them
-     * @param support the application around it
-     */
+    /** Creates a worker. Its initial tasks, {@code first}, are created by {@link #start}. */
     Worker(String name, List<PlannedTask> first, TaskFactory factory, LogReader reader, WorkerSupport support) {
         this.name = name;
         first.forEach(task -> share.put(task.id(), task));
@@ -131,26 +123,26 @@ final class Worker {
         reader.wakeup();
     }
 
-    /** Makes the worker take a task that nobody has open, unless it is closing. Thread-safe. */
+    /** Assigns a task, which must not be open elsewhere. Ignored if the worker is closing. Thread-safe. */
     void take(PlannedTask task) {
         mailbox.post(new WorkerMessage.Take(task));
     }
 
     /**
-     * Makes the worker commit and close a task, or pass it on if it has not come yet. Thread-safe.
+     * Asks the worker to commit, close and hand over a task, even one that has yet to arrive. Thread-safe.
      *
-     * @param next takes the task when it is closed; called by the worker's thread
+     * @param next receives the closed task, on the worker's thread
      */
     void give(TaskId task, Consumer<PlannedTask> next) {
         mailbox.post(new WorkerMessage.Give(task, next));
     }
 
-    /** Makes the worker close a task that it is to give at once, without committing it. Thread-safe. */
+    /** Asks the worker to close an outgoing task immediately, without committing. Thread-safe. */
     void drop(TaskId task) {
         mailbox.post(new WorkerMessage.Drop(task));
     }
 
-    /** Makes the worker end when it has given its tasks, each of which it was told to. Thread-safe. */
+    /** Stops the worker once its tasks are handed over. Call {@link #give} for each of them first. Thread-safe. */
     void requestRetirement() {
         mailbox.post(new WorkerMessage.Retire());
     }
@@ -173,7 +165,7 @@ final class Worker {
         return name;
     }
 
-    /** Makes the worker look around, because something has changed. Thread-safe. */
+    /** Wakes the worker from a blocking poll. Thread-safe. */
     void wakeup() {
         reader.wakeup();
     }
@@ -183,7 +175,7 @@ final class Worker {
         return loop.isCurrent();
     }
 
-    /** Runs to the end: until all its tasks are closed. Never throws. */
+    /** Runs until all tasks are closed. Never throws. */
     void run() {
         try {
             loop.run(this::start, this::isDone, this::step, () -> LastSteps.take(closings()));
@@ -192,13 +184,13 @@ final class Worker {
         }
     }
 
-    /** Ends it instead of running it, as its tasks are not to begin. Called by the thread that would have started it. */
+    /** Closes a worker that was never started. Called by the thread that would have started it. */
     void giveUp() {
         support.lifecycle().workerEnded(name, closeAll(null));
         ended.countDown();
     }
 
-    /** Makes the tasks; the first turns get them ready. */
+    /** Creates the initial tasks, which initialize during their first turns. */
     void start() {
         busy = true;
         assignReader();
@@ -289,7 +281,7 @@ final class Worker {
         });
     }
 
-    /** Lets go of tasks that were closed to be passed on. */
+    /** Hands over the outgoing tasks that have finished closing. */
     private void passOn() {
         for (TaskId id : List.copyOf(leaving.keySet())) {
             Task task = task(id);
@@ -343,12 +335,12 @@ final class Worker {
         scheduled.meter().report(status.waiting(), task.openIterators());
     }
 
-    /** Handles the answers of the log that have arrived, and returns whether there was one. */
+    /** Handles pending log responses and other messages, and returns whether there were any. */
     boolean takeAnswers() {
         return mailbox.drain(this::handle);
     }
 
-    /** Durations are measured with a clock that never goes back. */
+    /** Returns monotonic time. */
     private long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(support.clock().nanoTime());
     }
@@ -427,7 +419,7 @@ final class Worker {
         }
     }
 
-    /** Reading is tried again if that may help, or if the program's handler says so; else the application shuts down. */
+    /** Schedules a retry if the error is retriable or the user's handler asks for one; otherwise shuts down. */
     private void cannotRead(KafkaException cause, long nowMs) {
         OptionalLong again = readFailures.readAgainAtMs(cause, nowMs);
         if (again.isPresent()) {
@@ -443,7 +435,7 @@ final class Worker {
         }
     }
 
-    /** Returns until when the worker, or one of its tasks, waits after a failure; a time that has passed if none does. */
+    /** Returns when the earliest retry backoff of the worker or its tasks ends, or {@code nowMs} without one. */
     long waitsUntilMs(long nowMs) {
         long soonest = readNotBeforeMs > nowMs ? readNotBeforeMs : Long.MAX_VALUE;
         for (Task task : tasks()) {
@@ -453,7 +445,6 @@ final class Worker {
         return soonest == Long.MAX_VALUE ? nowMs : soonest;
     }
 
-    /** Returns the tasks; made by {@link #start}. */
     Collection<Task> tasks() {
         return Lists.transform(round, ScheduledTask::task);
     }
@@ -482,7 +473,7 @@ final class Worker {
         }
     }
 
-    /** Closes tasks and reader at once: what is not committed is dropped. Returns the first failure, or the earlier one. */
+    /** Closes the tasks and the reader without committing. Returns {@code earlier}, or else the first failure. */
     @Nullable
     RuntimeException closeAll(@Nullable RuntimeException earlier) {
         return LastSteps.take(closings(), earlier);
@@ -496,7 +487,6 @@ final class Worker {
         return closings;
     }
 
-    /** Handles messages. Owner: the worker. */
     private final class Handling implements WorkerMessage.Cases {
         @Override
         public void answered(WorkerMessage.Answered message) {
@@ -510,7 +500,7 @@ final class Worker {
         @Override
         public void take(WorkerMessage.Take message) {
             if (closing) {
-                return; // the application ends, and nobody has the task open
+                return; // the task is not open, so there is nothing to close
             }
             PlannedTask planned = message.task();
             TaskId id = planned.id();

@@ -5,18 +5,12 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.TransactionEvent;
 import java.util.function.Consumer;
 
-/** What a worker is told by others. Immutable. */
+/** A message in a worker's mailbox. */
 sealed interface WorkerMessage {
 
-    /** Calls the case of this kind of message. */
     void match(Cases cases);
 
-    /**
-     * The log's answer to a task's transaction.
-     *
-     * @param task the task
-     * @param event the answer
-     */
+    /** Delivers a log response to a task's transaction. */
     record Answered(TaskId task, TransactionEvent event) implements WorkerMessage {
         @Override
         public void match(Cases cases) {
@@ -24,11 +18,7 @@ sealed interface WorkerMessage {
         }
     }
 
-    /**
-     * A task is the worker's from now on.
-     *
-     * @param task the task, which nobody has open
-     */
+    /** Assigns a task, which must not be open elsewhere, to the worker. */
     record Take(PlannedTask task) implements WorkerMessage {
         @Override
         public void match(Cases cases) {
@@ -36,12 +26,7 @@ sealed interface WorkerMessage {
         }
     }
 
-    /**
-     * A task is to be committed, closed and passed on.
-     *
-     * @param task the task
-     * @param next takes it when it is closed; called by the worker
-     */
+    /** Asks the worker to commit and close a task, then hand it to {@code next} on the worker's thread. */
     record Give(TaskId task, Consumer<PlannedTask> next) implements WorkerMessage {
         @Override
         public void match(Cases cases) {
@@ -49,11 +34,7 @@ sealed interface WorkerMessage {
         }
     }
 
-    /**
-     * A task that is to be passed on is to be closed at once, without being committed; without effect if it is closed already.
-     *
-     * @param task the task
-     */
+    /** Closes an outgoing task immediately, without committing. Ignored if the task is already closed. */
     record Drop(TaskId task) implements WorkerMessage {
         @Override
         public void match(Cases cases) {
@@ -61,7 +42,7 @@ sealed interface WorkerMessage {
         }
     }
 
-    /** The worker is to end when it has given away all that it was told to: this is the last of its messages about tasks. */
+    /** Stops the worker once all requested handovers are done. No further task moves may follow. */
     record Retire() implements WorkerMessage {
         @Override
         public void match(Cases cases) {

@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The workers of a running application, of which there can be more and fewer while it runs, and who of them has which task.
+ * Distributes an instance's tasks over a resizable set of workers.
  *
- * <p>A task moves by being committed and closed by one worker and opened by another, here or on another instance; the others go on. Who
- * gets which task is decided here, in an order that all workers keep: a task that is to move on before it has come passes through.
+ * <p>To move a task, one worker commits and closes it and another opens it, while other tasks keep running. Workers
+ * apply moves in the order decided here; a task reassigned before it arrives is forwarded without being opened.
  *
- * <p>Thread-safe: one lock for changes; the list of workers is replaced as a whole.
+ * <p>Thread-safe: changes take one lock, and the worker lists are copy-on-write.
  */
 final class WorkerPool implements TaskHolder {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
@@ -41,37 +41,32 @@ final class WorkerPool implements TaskHolder {
     private final SharedPlan plan;
     private final Standbys standbys;
     private final Runnable onReleased;
-    /** Where each task is, or is on its way to; also those that are leaving this instance. */
+    /** The current or destination worker of each task, including tasks being revoked. */
     private final Map<TaskId, Worker> homes = new HashMap<>();
-    /** With which inputs each of them was taken up. */
+    /** Each task with the inputs it had when it was assigned. */
     private final Map<TaskId, PlannedTask> taken = new HashMap<>();
-    /** Tasks that leave this instance when they are closed, unless they are wanted again by then. */
+    /** Revoked tasks that are still closing. */
     private final Set<TaskId> leaving = new HashSet<>();
-    /** Those of them that this instance has lost already. */
+    /** Closing tasks that this instance no longer owns. */
     private final Set<TaskId> lost = new HashSet<>();
-    /** Tasks that are to be taken up again when they are closed. */
+    /** Tasks to reopen once they have closed. */
     private final Set<TaskId> returning = new HashSet<>();
     // Volatile: replaced under the lock, read by any.
     private volatile List<Worker> workers = List.of();
-    // Volatile: as above. Those that may still have tasks to give away.
+    // Removed workers that may still be handing over tasks. Also replaced under the lock.
     private volatile List<Worker> retired = List.of();
-    /** Those that were made and do not run yet. */
+    /** Workers that have not been started yet. */
     private List<Worker> waiting = List.of();
-    /** How many there are to be when there are tasks enough: as the settings say, until somebody adds or removes one. */
+    /** The target number of workers, given enough tasks. Initially the configured number. */
     private int wantedWorkers;
 
     private boolean started;
 
     /**
-     * Makes a pool with one worker, which waits for {@link #start} and has no task.
+     * Creates a pool with one idle worker, which waits for {@link #start}.
      *
-     * @param plan all tasks of the application, which may become others
-     * @param settings names the workers, and says how many there are to be when there are tasks enough
-     * @param maker makes a worker of that name
-     * @param lifecycle told who comes
-     * @param standbys the copies of tasks that run elsewhere
-     * @param onReleased called when the last of the tasks is closed that this instance is not to run any more; by a worker, without a
-     *     lock
+     * @param maker creates a worker with the given name
+     * @param onReleased called when the last revoked task has closed, on a worker thread and outside the lock
      */
     WorkerPool(
             SharedPlan plan,
@@ -96,7 +91,7 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
-    /** Lets a worker run as soon as any does. */
+    /** Adds a worker, and starts it if the pool has started. */
     private void admit(Worker made) {
         workers = ImmutableList.<Worker>builder().addAll(workers).add(made).build();
         if (started) {
@@ -106,13 +101,12 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
-    /** Lets the workers run that were made. */
     synchronized void start() {
         started = true;
         takeWaiting().forEach(WorkerPool::run);
     }
 
-    /** Ends the workers that were made, instead of running them: the application ends before their tasks could begin. */
+    /** Closes the unstarted workers when the application shuts down during startup. */
     void giveUp() {
         takeWaiting().forEach(Worker::giveUp);
     }
@@ -132,7 +126,7 @@ final class WorkerPool implements TaskHolder {
             if (!homes.containsKey(task)) {
                 coming.add(task);
             } else if (leaving.contains(task) || !planned(task).equals(taken.get(task))) {
-                returning.add(task); // with the inputs that it has then
+                returning.add(task); // reopens with its current inputs
             }
         }
         returning.retainAll(wanted);
@@ -168,7 +162,7 @@ final class WorkerPool implements TaskHolder {
 
     @Override
     public synchronized Set<TaskId> held() {
-        // A task that was lost and is ours again is opened as soon as it is closed: nobody else may have it.
+        // A lost task that was assigned here again reopens once closed, so no other instance may get it.
         return homes.keySet().stream()
                 .filter(task -> !lost.contains(task) || returning.contains(task))
                 .collect(Collectors.toSet());
@@ -183,14 +177,14 @@ final class WorkerPool implements TaskHolder {
         while (workers.size() < Math.min(wantedWorkers, taskCount)) {
             Optional<Worker> made = join();
             if (made.isEmpty()) {
-                return; // the application is closing: nobody takes tasks up any more
+                return; // the application is closing
             }
             admit(made.get());
             closeIfMissed(made.get());
         }
     }
 
-    /** Makes a worker that the application waits for; empty if the application is closing. */
+    /** Creates a worker and registers it with the life cycle; empty if the application is closing. */
     private Optional<Worker> join() {
         String name = freeName();
         if (!lifecycle.workerJoining(name)) {
@@ -204,7 +198,7 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
-    /** Whoever closes the application may not have seen a worker that has just come. */
+    /** A concurrent close may have missed a newly added worker. */
     private void closeIfMissed(Worker made) {
         if (!lifecycle.state().isRunningOrRebalancing()) {
             made.requestClose();
@@ -240,7 +234,7 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
-    /** A task that was to leave is closed. Called by the worker that had it. */
+    /** Called by a worker after it has closed a revoked task. */
     private void released(PlannedTask task) {
         boolean last;
         synchronized (this) {
@@ -248,7 +242,7 @@ final class WorkerPool implements TaskHolder {
             taken.remove(task.id());
             leaving.remove(task.id());
             lost.remove(task.id());
-            // The plan may have changed since; what this instance is to run of the new one, it is told next.
+            // The set of tasks may have changed meanwhile; the next assignment will reflect that.
             if (returning.remove(task.id()) && plan.tasks().containsKey(task.id())) {
                 takeUp(Set.of(task.id()));
             }
@@ -267,7 +261,6 @@ final class WorkerPool implements TaskHolder {
         return Objects.requireNonNull(taken.get(task), () -> "task " + task + " was not taken up");
     }
 
-    /** Returns how many workers there are to be when there are tasks enough. */
     synchronized int wantedWorkers() {
         return wantedWorkers;
     }
@@ -322,9 +315,9 @@ final class WorkerPool implements TaskHolder {
     }
 
     /**
-     * Removes a worker, the latest one if that does not ask for it itself: its tasks go to the others.
+     * Removes the newest worker other than the calling thread, and moves its tasks to the others.
      *
-     * @return the worker, which ends when it has given its tasks away; empty if there is no other one
+     * @return the worker, which stops after the handover; empty if it is the only one
      */
     synchronized Optional<Worker> remove() {
         if (workers.size() < 2) {
@@ -338,7 +331,7 @@ final class WorkerPool implements TaskHolder {
         for (TaskId task : tasksOf(removed, Map.of())) {
             moves.put(task, idlest(rest, moves));
         }
-        // In this order: whoever reads the workers and then the retired ones misses none.
+        // In this order, a thread that reads workers and then retired misses no worker.
         retired = Stream.concat(retired.stream().filter(worker -> !worker.hasEnded()), Stream.of(removed))
                 .toList();
         workers = rest;
@@ -379,7 +372,7 @@ final class WorkerPool implements TaskHolder {
         return tasksOf(worker, moves).size();
     }
 
-    /** Returns the tasks that a worker will have after the moves, the last ones first, without those that leave. */
+    /** Returns a worker's tasks after the moves, in descending order, excluding revoked tasks. */
     private List<TaskId> tasksOf(Worker worker, Map<TaskId, Worker> moves) {
         return homes.keySet().stream()
                 .filter(task -> !leaving.contains(task))
@@ -388,7 +381,7 @@ final class WorkerPool implements TaskHolder {
                 .toList();
     }
 
-    /** Returns who has what, or gets it. */
+    /** Returns each worker's tasks, including those still moving to it. */
     synchronized List<WorkerTasks> assignment() {
         return workers.stream()
                 .map(worker -> new WorkerTasks(

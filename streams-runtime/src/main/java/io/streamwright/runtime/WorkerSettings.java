@@ -4,13 +4,11 @@ import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.transaction.ErrorRules;
 
 /**
- * How an application's workers run. Immutable.
+ * The settings shared by all workers.
  *
- * @param namePrefix prefix of the names of their threads
- * @param count how many there are
- * @param pollMs how long a worker without work waits, in milliseconds
- * @param purgeIntervalMs how often what a task has consumed of repartition topics is dropped, in milliseconds
- * @param errors how errors of the log are answered
+ * @param namePrefix the prefix of thread names
+ * @param pollMs how long an idle worker waits for input
+ * @param purgeIntervalMs how often consumed records are deleted from repartition topics
  */
 record WorkerSettings(String namePrefix, int count, long pollMs, long purgeIntervalMs, ErrorRules errors) {
 
@@ -18,7 +16,6 @@ record WorkerSettings(String namePrefix, int count, long pollMs, long purgeInter
         return new WorkerSettings(namePrefix, count, pollMs, purgeIntervalMs, errors.with(handler));
     }
 
-    /** Returns the pause before something that failed is tried again, in milliseconds. */
     long retryBackoffMs() {
         return errors.retryBackoffMs();
     }

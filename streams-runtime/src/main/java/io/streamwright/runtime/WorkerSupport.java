@@ -6,16 +6,10 @@ import io.streamwright.runtime.query.LocalTasks;
 import java.util.function.BooleanSupplier;
 
 /**
- * The application, as its workers see it. Immutable.
+ * The application services shared by all workers.
  *
- * @param lifecycle told when a worker is ready and when it has ended
- * @param board takes the tasks' reports
- * @param localTasks told which tasks are open, for queries
- * @param judge decides about failures
- * @param clock the time
- * @param settings how workers run
- * @param metrics the application's
- * @param paused returns whether the program wants no input to be taken
+ * @param localTasks the registry of open tasks, for interactive queries
+ * @param paused returns whether the user has paused the application
  */
 record WorkerSupport(
         Lifecycle lifecycle,

@@ -1,8 +1,8 @@
 /**
- * The application at work: its life cycle, its workers and what they are told.
+ * Runs an application instance: its life cycle and its worker threads.
  *
- * <p>{@link io.streamwright.runtime.StreamsApp} is for programs and thread-safe; everything else runs on the thread of one
- * worker or says otherwise. May use every package of the engine but the inside of a log.
+ * <p>{@link io.streamwright.runtime.StreamsApp} is the thread-safe public entry point. Other classes are confined to
+ * one worker thread unless they say otherwise. May use every engine package except log internals.
  */
 @NullMarked
 package io.streamwright.runtime;
