@@ -40,13 +40,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resets a stopped application, as {@code kafka-streams-application-reset.sh} does: sets the committed offsets of its
- * input, deletes its internal topics, and its state on this machine.
+ * Resets a stopped application, like {@code kafka-streams-application-reset.sh}: sets its committed input offsets and
+ * deletes its internal topics and its state on this machine. Immutable.
  *
- * <p>Output topics stay. Other machines keep their state: call {@code StreamsApp.cleanUp()} there before the next
- * start, or delete the directory.
- *
- * <p>Thread-safe: immutable.
+ * <p>Output topics are kept. On other machines, call {@code StreamsApp.cleanUp()} or delete the state directory before
+ * the next start.
  */
 public final class ApplicationReset {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationReset.class);
@@ -126,11 +124,11 @@ public final class ApplicationReset {
     }
 
     /**
-     * Returns what {@link #run} would do, and changes nothing.
+     * Performs a dry run, returning the changes that {@link #run} would make.
      *
      * @throws InvalidConfigurationException if there is no log at the address
      * @throws UnknownTopicOrPartitionException if an input topic does not exist
-     * @throws IllegalArgumentException if a topic that is to be deleted is none of the application's internal ones
+     * @throws IllegalArgumentException if a topic selected for deletion is not an internal topic of the application
      */
     public ResetPlan plan() {
         try (LogClient log = open()) {
@@ -139,14 +137,14 @@ public final class ApplicationReset {
     }
 
     /**
-     * Resets the application. If it throws on the way, part of that may be done: run it again before the application is started.
+     * Resets the application. The exceptions below leave everything unchanged. After any other failure the reset may be
+     * incomplete, and must be repeated before the application starts.
      *
-     * @return what was done
-     * @throws GroupMaxSizeReachedException if an instance of it runs, or was stopped without leaving its
-     *     group a moment ago; nothing was changed
-     * @throws InvalidConfigurationException if there is no log at the address; nothing was changed
-     * @throws UnknownTopicOrPartitionException if an input topic does not exist; nothing was changed
-     * @throws IllegalArgumentException if a topic that is to be deleted is none of the application's internal ones; nothing was changed
+     * @return the changes made
+     * @throws GroupMaxSizeReachedException if an instance is running, or recently stopped without leaving the group
+     * @throws InvalidConfigurationException if there is no log at the address
+     * @throws UnknownTopicOrPartitionException if an input topic does not exist
+     * @throws IllegalArgumentException if a topic selected for deletion is not an internal topic of the application
      */
     public ResetPlan run() {
         try (LogClient log = open();
@@ -193,7 +191,7 @@ public final class ApplicationReset {
         return DeploymentTopic.nameFor(applicationId());
     }
 
-    /** While this is a member, no instance can start. */
+    /** Joins the group, which keeps instances from starting during the reset. */
     private GroupMembership join(LogClient log) {
         try {
             return log.join(applicationId());
@@ -210,7 +208,7 @@ public final class ApplicationReset {
                     + ", so application " + applicationId() + " cannot be reset there: look where it runs");
         }
         Map<String, Object> clients = new HashMap<>(settings.originals());
-        // With an instance's identity this would take its place, and not notice that it runs.
+        // A static member id would replace a running instance instead of detecting it.
         clients.keySet().removeIf(name -> name.endsWith(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG));
         return Logs.open(address, clients);
     }

@@ -9,11 +9,7 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Finds the offsets of a starting point.
- *
- * <p>Thread-safe: holds nothing that changes.
- */
+/** Resolves a {@link StartingPoint} to offsets. */
 final class Offsets {
     private final LogClient log;
     private final String groupId;
@@ -23,7 +19,7 @@ final class Offsets {
         this.groupId = groupId;
     }
 
-    /** Returns by partition where to read on: inside of what the log has, the nearest offset if the one asked for is not. */
+    /** Returns each partition's new offset, clamped between its start offset and its last stable offset. */
     Map<TopicPartition, Long> of(StartingPoint point, Set<TopicPartition> partitions) {
         Map<TopicPartition, Long> starts = log.topics().startOffsets(partitions);
         Map<TopicPartition, Long> ends = log.topics().stableOffsets(partitions);
