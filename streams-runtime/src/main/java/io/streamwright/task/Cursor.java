@@ -12,20 +12,20 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a task is working on at this moment: the source record and the node that has it.
+ * Tracks a task's current input record and current node.
  *
- * <p>The node is not reset when a processor throws, so that whoever catches can say where it happened.
+ * <p>The node is not reset when a processor throws, so that the error can name it.
  *
  * <p>Owner: the task.
  */
 final class Cursor implements RecordInWork {
-    /** Copied where they are kept, so that nobody changes them. */
+    /** Shared, so callers must copy it before keeping it. */
     private static final Headers NO_HEADERS = new RecordHeaders();
 
     /** Replaced for each record: storing a reference into a long-lived object costs a memory fence with G1. */
     private Frame frame = new Frame();
 
-    /** Points at a record that is to be read. */
+    /** Moves to a record that is about to be deserialized. */
     void enterRecord(TopicPartition partition, LogRecord raw) {
         GraphNode node = frame.node;
         frame = new Frame();
@@ -36,21 +36,21 @@ final class Cursor implements RecordInWork {
         frame.timestamp = raw.timestamp();
     }
 
-    /** Points at a record that enters the graph, with the timestamp that was extracted for it. */
+    /** Moves to a record that is about to be processed, with its extracted timestamp. */
     void enterRecord(TopicPartition partition, LogRecord raw, long timestamp) {
         enterRecord(partition, raw);
         frame.inputTimestamp = timestamp;
         frame.timestamp = timestamp;
     }
 
-    /** Points at work without a source record: a punctuation or what is emitted at commit. */
+    /** Starts work without an input record, such as a punctuation or a flush before a commit. */
     void enterWithoutRecord(long timestamp) {
         frame = new Frame();
         frame.inputTimestamp = timestamp;
         frame.timestamp = timestamp;
     }
 
-    /** Returns the node at work; null outside of the graph. */
+    /** Returns the current node; null outside the graph. */
     @Nullable
     GraphNode node() {
         return frame.node;
@@ -60,7 +60,7 @@ final class Cursor implements RecordInWork {
         frame.node = node;
     }
 
-    /** Returns the timestamp of the record at work, in milliseconds since the epoch; -1 before the first. */
+    /** Returns the current record's timestamp in ms since the epoch; -1 before the first record. */
     @Override
     public long timestamp() {
         return frame.timestamp;
@@ -76,7 +76,7 @@ final class Cursor implements RecordInWork {
         frame.timestamp = timestamp;
     }
 
-    /** Returns the headers of the record at work; empty if there is none. */
+    /** Returns the current record's headers; empty if there is none. */
     @Override
     public Headers headers() {
         return frame.record == null ? NO_HEADERS : frame.record.headers();
@@ -92,25 +92,24 @@ final class Cursor implements RecordInWork {
         frame.record = record;
     }
 
-    /** Returns the timestamp of the source record, or of the work without one, whatever processors forward meanwhile. */
+    /** Returns the timestamp of the input record, punctuation or flush. Forwarding does not change it. */
     long inputTimestamp() {
         return frame.inputTimestamp;
     }
 
-    /** Returns where what is at work came from, if that is not the source record; null if it is. */
+    /** Returns the origin of the buffered record being forwarded; null for the current input record. */
     @Nullable
     Elsewhere elsewhere() {
         return frame.elsewhere;
     }
 
-    /** Says where what is at work came from; null for the source record. */
     void elsewhere(@Nullable Elsewhere origin) {
         frame.elsewhere = origin;
     }
 
     /**
-     * Returns topic, partition and offset of the record that what is at work came from: the source record, unless something held back
-     * is at work; empty in a punctuation.
+     * Returns the topic, partition and offset of the current input record, or the origin of a buffered record that is
+     * being forwarded. Empty in a punctuation.
      */
     Optional<RecordMetadata> recordMetadata() {
         if (frame.elsewhere != null) {
@@ -125,7 +124,7 @@ final class Cursor implements RecordInWork {
         return frame.partition;
     }
 
-    /** Returns the source record as the log holds it; null if there is none. */
+    /** Returns the serialized input record; null if there is none. */
     @Nullable
     LogRecord raw() {
         return frame.raw;
@@ -138,9 +137,9 @@ final class Cursor implements RecordInWork {
     }
 
     /**
-     * Returns where the work stands, in words for messages.
+     * Describes the current record and node for error messages.
      *
-     * @param labels returns what a node is called in messages, from its name
+     * @param labels maps a node name to its display name
      */
     String describe(UnaryOperator<String> labels) {
         String processor = frame.node == null ? "" : " processor=" + labels.apply(frame.node.name());
@@ -151,9 +150,9 @@ final class Cursor implements RecordInWork {
     }
 
     /**
-     * An earlier record of the input, whose outcome was held back. Immutable.
+     * Identifies the earlier input record that caused a buffered result.
      *
-     * @param origin where it came from; empty if the program made it
+     * @param origin empty if no input record caused it
      */
     record Elsewhere(Optional<RecordMetadata> origin) {}
 

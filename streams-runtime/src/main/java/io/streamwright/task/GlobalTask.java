@@ -47,7 +47,7 @@ import org.apache.kafka.common.serialization.Serdes;
  * <p>Owner: the loop that reads global topics. {@link #readOnly} alone may be called by any thread.
  */
 public final class GlobalTask implements TaskDefinition.GlobalStores, AutoCloseable {
-    /** No store of a program is named so: a store's name is that of a topic in part, which has no spaces. */
+    /** Cannot collide with a user store, whose name is part of a topic name and so has no spaces. */
     private static final String POSITIONS = "offsets of global topics ";
 
     private static final int RECORDS_PER_STEP = 1_000;
@@ -63,12 +63,11 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     private boolean inUse;
 
     /**
-     * Opens the stores; processors are made when the first records come.
+     * Opens the stores. Processors are created later, by the first record or {@link #step}.
      *
-     * @param parts each with the source and the processor that keep one store
-     * @param builders of all stores, by name
-     * @param environment of the application; its task id is {@link TaskEnvironment#GLOBAL}
-     * @param settings handlers and the default timestamp extractor
+     * @param parts for each store, the source and processor that maintain it
+     * @param builders the store builders by name
+     * @param environment has the task id {@link TaskEnvironment#GLOBAL}
      */
     public GlobalTask(
             List<SubTopology> parts,
@@ -101,7 +100,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         }
     }
 
-    /** Returns all parts as one, which knows all nodes. */
+    /** Merges the parts into one sub-topology. */
     private static SubTopology whole(List<SubTopology> parts) {
         List<TopologyNode> nodes = new ArrayList<>();
         Set<String> stores = new HashSet<>();
@@ -118,7 +117,10 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         return part.stores().iterator().next();
     }
 
-    /** A store that the program brought cannot take offsets in the same write: they are kept on the heap, and it is filled anew. */
+    /**
+     * Returns where a store's offsets are kept. A user-supplied store cannot write them atomically with its entries, so
+     * they stay on the heap and the store is rebuilt on each start.
+     */
     private static StoreLocation location(StoreBuilder<?> builder) {
         return builder instanceof SpecifiedStoreBuilder<?> specified
                 ? specified.spec().location().orElse(StoreLocation.IN_MEMORY)
@@ -143,7 +145,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         return new TaskStore(builder, Optional.empty(), false);
     }
 
-    @SuppressWarnings("unchecked") // made so above
+    @SuppressWarnings("unchecked") // built with these types in stores()
     private KeyValueStore<String, Long> positionsIn(StoreLocation location) {
         return (KeyValueStore<String, Long>) context.store(POSITIONS + location);
     }
@@ -153,7 +155,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         return feeds.containsKey(name) ? Optional.of(context.stores().readOnly(name, reader)) : Optional.empty();
     }
 
-    /** Returns the stores as the processors that keep them use them, by name. */
+    /** Returns the writable stores by name. */
     public Map<String, StateStore> stores() {
         Map<String, StateStore> stores = new LinkedHashMap<>();
         feeds.keySet().forEach(name -> stores.put(name, context.store(name)));
@@ -287,11 +289,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
                 feeds.values().stream().<Runnable>map(feed -> feed::close).toList());
     }
 
-    /**
-     * Returns how it stands, for other threads.
-     *
-     * @param state what it is doing
-     */
+    /** Returns a status snapshot for other threads, with the given state name. */
     public TaskStatus status(String state) {
         long records = 0;
         FaultCounts faults = FaultCounts.NONE;
@@ -312,7 +310,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
                 Long.MAX_VALUE);
     }
 
-    /** Closes the stores. Nobody may be reading them any more: the threads that did have ended. */
+    /** Closes the stores. All threads that read them must have ended. */
     @Override
     public void close() {
         context.stores().close();

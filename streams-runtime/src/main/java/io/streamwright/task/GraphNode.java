@@ -45,7 +45,7 @@ abstract class GraphNode {
     /** Makes the node ready for records; called again after each {@link #close}. */
     abstract void init();
 
-    /** Takes one record, depth first: returns when all children are done with what came of it. */
+    /** Processes a record depth first, returning after all descendants have processed the results. */
     abstract void process(Record<@Nullable Object, @Nullable Object> record);
 
     /** Forwards the results that are due or cached, for a commit. */
@@ -56,6 +56,6 @@ abstract class GraphNode {
     /** Forwards cached table updates ahead of the commit. */
     void flushCache() {}
 
-    /** Drops everything that belongs to the running processor; a node that was not initialized ignores it. */
+    /** Releases the running processor. Does nothing if the node is not initialized. */
     abstract void close();
 }

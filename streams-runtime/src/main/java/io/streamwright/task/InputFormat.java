@@ -3,13 +3,12 @@ package io.streamwright.task;
 import org.apache.kafka.common.serialization.Deserializer;
 
 /**
- * How a source reads keys or values.
+ * The key or value deserializer of a source.
  *
  * <p>Owner: the task, as deserializers need not be thread-safe.
  *
  * @param part {@code key} or {@code value}
- * @param deserializer reads the bytes
- * @param isDefault whether the deserializer is that of the configured default serde
+ * @param isDefault whether the deserializer comes from the configured default serde
  */
 record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault) {
 
@@ -17,11 +16,7 @@ record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault)
         return part.equals("key");
     }
 
-    /**
-     * Says what did not fit, and what to do about it.
-     *
-     * @param bytes how many there are
-     */
+    /** Returns the message for a deserialization error, with a suggested fix. */
     String mismatch(int bytes) {
         String setting = "default." + part + ".serde";
         return "cannot deserialize the " + part + " (" + bytes + " bytes) with "

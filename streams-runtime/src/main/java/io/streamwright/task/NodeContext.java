@@ -32,7 +32,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one processor sees of its task.
+ * The context passed to one processor.
  *
  * <p>Owner: the task.
  */
@@ -136,7 +136,7 @@ final class NodeContext
         forward(record.toRecord(), childName);
     }
 
-    @SuppressWarnings("unchecked") // the graph is untyped; the program's types are checked where it builds the topology
+    @SuppressWarnings("unchecked") // the graph is untyped; types are checked when the topology is built
     private void forwardTo(GraphNode[] children, Record<?, ?> record) {
         Cursor cursor = task.cursor();
         long timestamp = cursor.timestamp();
@@ -288,7 +288,7 @@ final class NodeContext
         requireTask("punctuations");
         long intervalMs = positiveMs(interval);
         long first = switch (type) {
-            // due at the first record, whatever its time; the grid begins at 0
+            // due at the first record, then at multiples of the interval
             case STREAM_TIME -> 0;
             case WALL_CLOCK_TIME -> task.environment().clock().nowMs() + intervalMs;
         };
@@ -315,7 +315,7 @@ final class NodeContext
                 .schedule(node, type, first, OptionalLong.of(startTime.toEpochMilli()), intervalMs, punctuator);
     }
 
-    /** A processor that keeps a global store belongs to no task. */
+    /** Throws for the processor of a global store, which belongs to no task. */
     private void requireTask(String what) {
         if (taskId().equals(TaskEnvironment.GLOBAL)) {
             throw new UnsupportedOperationException(

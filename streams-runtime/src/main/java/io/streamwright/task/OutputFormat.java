@@ -4,14 +4,13 @@ import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionO
 import org.apache.kafka.common.serialization.Serializer;
 
 /**
- * How a sink writes keys or values.
+ * The key or value serializer of a sink.
  *
  * <p>Owner: the task, as serializers need not be thread-safe.
  *
  * @param origin whether it is for keys or for values
- * @param serializer makes the bytes
- * @param isDefault whether the serializer is that of the configured default serde
- * @param remedy what the program can do if it does not fit
+ * @param isDefault whether the serializer comes from the configured default serde
+ * @param remedy where the user can set another serde, for error messages
  */
 record OutputFormat(
         SerializationExceptionOrigin origin, Serializer<Object> serializer, boolean isDefault, String remedy) {
@@ -20,7 +19,7 @@ record OutputFormat(
         return origin == SerializationExceptionOrigin.KEY;
     }
 
-    /** Says what did not fit, and what to do about it. */
+    /** Returns the message for a serialization error, with a suggested fix. */
     String mismatch(Object data, String topic) {
         String part = isKey() ? "key" : "value";
         String setting = "default." + part + ".serde";

@@ -9,11 +9,7 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Chooses partitions by the part of a key that its serializer says, and leaves the choice open where there is none. Immutable.
- *
- * @param serializer of the keys
- */
+/** Partitions by the part of the key that its serializer selects. Uses default partitioning if there is none. */
 record PartKeyPartitioner(PartitionKeySerializer serializer)
         implements StreamPartitioner<@Nullable Object, @Nullable Object> {
 

@@ -32,7 +32,7 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sub-topology brought to life for one task.
+ * One task's running instance of a sub-topology.
  *
  * <p>Owner: the task.
  */
@@ -48,13 +48,9 @@ final class ProcessorGraph {
     private final RecordFaults faults;
 
     /**
-     * Builds the graph; its processors are made by {@link #init}.
+     * Builds the graph. Its processors are created by {@link #init}.
      *
-     * @param subTopology what to build
-     * @param task what the nodes share
-     * @param output takes what sinks write
-     * @param faults asked about records that fail
-     * @param defaultExtractor for sources that name none
+     * @param defaultExtractor used by sources without their own extractor
      */
     ProcessorGraph(
             SubTopology subTopology,
@@ -97,10 +93,10 @@ final class ProcessorGraph {
     }
 
     /**
-     * Makes all processors, parents before children.
+     * Checks the output topics, to fail before the first record, then creates all processors, parents before children.
      *
-     * @throws KafkaException if an output topic cannot be written; what can be known before the first record fails before it
-     * @throws io.streamwright.transaction.LogCallFailedException if the log cannot say whether it can
+     * @throws KafkaException if an output topic is missing or invalid
+     * @throws io.streamwright.transaction.LogCallFailedException if a topic lookup fails
      */
     void init() {
         for (String topic : outputTopics) {
@@ -113,7 +109,7 @@ final class ProcessorGraph {
         nodes.values().forEach(GraphNode::init);
     }
 
-    /** Lets operators forward what they held back, parents before children. */
+    /** Forwards the operators' pending results, parents before children. */
     void emitPending() {
         task.cursor().enterWithoutRecord(task.workTimeMs());
         nodes.values().forEach(GraphNode::emitPending);
@@ -125,7 +121,7 @@ final class ProcessorGraph {
         nodes.values().forEach(GraphNode::flushCache);
     }
 
-    /** Closes all processors; the first failure is thrown when all are closed, the others with it. */
+    /** Closes all processors, then throws the first failure with the others suppressed. */
     void close() {
         RuntimeException failure = null;
         for (GraphNode node : nodes.values()) {
@@ -148,7 +144,7 @@ final class ProcessorGraph {
         }
     }
 
-    /** Makes a running node of each kind. */
+    /** Creates the runtime node for each type of topology node. */
     private final class Build implements TopologyNode.Cases<GraphNode> {
         private final TimestampExtractor defaultExtractor;
 
@@ -190,7 +186,7 @@ final class ProcessorGraph {
         }
 
         @SuppressWarnings(
-                "unchecked") // the graph is untyped; the program's types are checked where it builds the topology
+                "unchecked") // the graph is untyped; types are checked when the topology is built
         private static @Nullable StreamPartitioner<@Nullable Object, @Nullable Object> partitioner(SinkNode node) {
             if (node.partitioner() == null && node.keySerializer() instanceof PartitionKeySerializer part) {
                 return new PartKeyPartitioner(part);

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one processor of the program. A processor lives from one {@link #init} to the next {@link #close}: its fields are not
- * transactional, so a rewind makes it anew.
+ * Runs one processor. An instance lives from {@link #init} to {@link #close}: its fields are not transactional, so each
+ * rewind recreates it.
  *
  * <p>Owner: the task.
  */
@@ -58,7 +58,7 @@ final class ProcessorStep extends GraphNode {
             current.process(record);
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             faults.unprocessed(context.task().faultContext(this), record, e);
-            // the work goes on behind this node, wherever the exception came from
+            // The exception may have come from a descendant, so move the cursor back to this node.
             context.task().cursor().moveTo(this);
             context.task().cursor().timestamp(record.timestamp());
         }
@@ -107,7 +107,7 @@ final class ProcessorStep extends GraphNode {
         return current;
     }
 
-    /** The two kinds of processors, seen alike. */
+    /** Common interface for {@code Processor} and {@code FixedKeyProcessor}. */
     private interface Running {
         Object processor();
 
@@ -121,7 +121,7 @@ final class ProcessorStep extends GraphNode {
     private static final class FreeKeyRun implements Running {
         private final Processor<@Nullable Object, @Nullable Object, Object, Object> processor;
 
-        @SuppressWarnings("unchecked") // the program's types are checked where it builds the topology
+        @SuppressWarnings("unchecked") // types are checked when the topology is built
         FreeKeyRun(Processor<?, ?, ?, ?> processor) {
             this.processor = (Processor<@Nullable Object, @Nullable Object, Object, Object>) processor;
         }

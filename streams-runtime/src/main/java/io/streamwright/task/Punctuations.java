@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The punctuations that a task's processors have scheduled.
  *
- * <p>A punctuation runs once however many intervals have passed, and keeps its grid afterwards. After a rewind, the nth
- * schedule of a processor continues where its nth schedule stood at the last commit. Schedules made in {@code init} also
- * continue after a restart, because their due times commit with the offsets.
+ * <p>A punctuation runs once however many intervals have passed, and stays aligned to its original schedule. After a
+ * rewind, a processor's nth schedule gets the due time that its nth schedule had at the last commit. Schedules created
+ * in {@code init} also continue after a restart, because their due times are committed with the offsets.
  *
  * <p>Owner: the task.
  */
@@ -40,12 +40,9 @@ final class Punctuations {
     /**
      * Adds a schedule.
      *
-     * @param node the processor that asked
-     * @param type which time it follows
-     * @param firstMs when it is due first; for stream time, a time already passed is due at once
-     * @param startMs the start of its grid, if the processor gave one
-     * @param intervalMs its grid, positive
-     * @param punctuator what to call
+     * @param firstMs the first due time; a stream time in the past is due immediately
+     * @param startMs the time to which the schedule is aligned, if the processor gave one
+     * @param intervalMs must be positive
      */
     Cancellable schedule(
             GraphNode node,
@@ -93,11 +90,9 @@ final class Punctuations {
     }
 
     /**
-     * Runs what is due.
+     * Runs the due punctuations of one type.
      *
-     * @param type which schedules
-     * @param time now, in that kind of time
-     * @param runner calls the punctuator as its node
+     * @param time the current stream time or wall-clock time
      */
     void punctuate(PunctuationType type, long time, Runner runner) {
         for (Schedule schedule : List.copyOf(schedules)) {
@@ -159,7 +154,7 @@ final class Punctuations {
         nextStreamTime = earliest(PunctuationType.STREAM_TIME);
     }
 
-    /** Calls a punctuator in the place of its processor. */
+    /** Calls a punctuator with its processor as the current node. */
     interface Runner {
         void run(GraphNode node, Punctuator punctuator, long time);
     }

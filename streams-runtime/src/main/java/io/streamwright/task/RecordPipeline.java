@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes what was read of a task's inputs through its processors, in the order of time.
+ * Passes a task's queued input through its processors in timestamp order.
  *
- * <p>All of it belongs to the task's transaction: it can be committed, or taken back to the last commit.
+ * <p>All progress is part of the task's transaction, and is committed or rolled back with it.
  *
  * <p>Owner: the task.
  */
@@ -102,7 +102,7 @@ final class RecordPipeline implements TransactionParticipant {
         context.clocks().limitEmissions(emissions::takeResult);
     }
 
-    /** Has stores restored through the processors that keep them, where the program says so. */
+    /** Sets up the stores that the topology restores by reprocessing their source topic. */
     private List<StoreFeed> restoringFeeds(TaskDefinition definition, TaskSettings settings) {
         List<StoreFeed> feeds = new ArrayList<>();
         definition.restoredThrough().forEach((store, keeper) -> {
@@ -306,7 +306,7 @@ final class RecordPipeline implements TransactionParticipant {
         context.cursor().moveTo(null);
     }
 
-    /** A processor that was interrupted has no say over the worker's thread: nothing of the engine waits for an interrupt. */
+    /** Clears an interrupt left by a processor. The engine does not use interrupts to control workers. */
     private void clearInterrupt() {
         if (Thread.interrupted()) {
             LOG.warn(
@@ -409,7 +409,7 @@ final class RecordPipeline implements TransactionParticipant {
         size.rewound();
         context.clearCachedUpdates();
         faults.rewound();
-        restoringFeeds.forEach(StoreFeed::close); // all is restored
+        restoringFeeds.forEach(StoreFeed::close); // restoration has finished
         context.time().restart();
         context.drops().rewound();
         context.clearCommitRequest();
@@ -436,7 +436,7 @@ final class RecordPipeline implements TransactionParticipant {
         try {
             return inputs.startOffsets().of(partition);
         } catch (StreamsException e) {
-            throw e; // what the program asks for cannot be done
+            throw e; // the reset policy cannot be applied; not a failure of the log
         } catch (KafkaException e) {
             throw LogCallFailedException.beforeReading(e);
         }

@@ -8,11 +8,8 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a topic name extractor is told of a record: where it came from, and the time and headers it is about to leave with.
- * Immutable; valid during the call.
- *
- * @param cursor where the task stands
- * @param record the record that leaves
+ * The context passed to a topic name extractor: the position of the input record, with the timestamp and headers of the
+ * output record. Valid only during the call.
  */
 record SentRecordContext(Cursor cursor, Record<?, ?> record) implements RecordContext {
     @Override

@@ -19,15 +19,15 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes records and appends them to the task's transaction: the way out of the graph.
+ * Serializes records and appends them to the task's transaction.
  *
- * <p>An output that cannot be serialized or that is refused is one fault, whatever else comes of the same record: of a record that
- * goes to several partitions, the others are written.
+ * <p>Each output that cannot be serialized or is rejected is handled separately. If a record goes to several partitions
+ * and one copy is dropped, the others are still written.
  *
  * <p>Owner: the task.
  */
 final class SinkStep extends GraphNode {
-    /** What {@link #serialize} returns for a record that is to be left out. */
+    /** Returned by {@link #serialize} if the exception handler drops the record. */
     private static final byte[] LEFT_OUT = new byte[0];
 
     private static final int MAX_KEY_LENGTH_IN_MESSAGES = 200;
@@ -44,12 +44,10 @@ final class SinkStep extends GraphNode {
     private @Nullable OutputProgress progress;
 
     /**
-     * Makes a sink.
+     * Creates a sink.
      *
-     * @param target returns the name of a record's topic
-     * @param partitioner null: by the serialized key
-     * @param output the transaction
-     * @param faults asked about records that cannot be sent
+     * @param target returns a record's topic
+     * @param partitioner null to partition by the serialized key
      */
     SinkStep(
             String name,
@@ -98,7 +96,7 @@ final class SinkStep extends GraphNode {
         }
     }
 
-    /** Returns null if the program's choice of a topic failed and the record is to be dropped. */
+    /** Returns null if the topic name extractor failed and the exception handler dropped the record. */
     private @Nullable String topicOf(Record<@Nullable Object, @Nullable Object> record) {
         try {
             String topic = target.apply(record);

@@ -17,7 +17,7 @@ import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what the log holds into records of the program: the way into the graph.
+ * Deserializes input records and forwards them into the graph.
  *
  * <p>Owner: the task.
  */
@@ -31,11 +31,10 @@ final class SourceStep extends GraphNode implements InputSource {
     private final FutureTimestamps future;
 
     /**
-     * Makes a source.
+     * Creates a source.
      *
-     * @param faults asked about records that cannot be deserialized
-     * @param takesRecordTimestamp whether the extractor returns a valid timestamp of the record as it is, so that it need not
-     *     be asked
+     * @param takesRecordTimestamp whether the extractor returns valid record timestamps unchanged, so that the call can
+     *     be skipped
      */
     SourceStep(
             String name,
@@ -73,7 +72,7 @@ final class SourceStep extends GraphNode implements InputSource {
             task.cursor().moveTo(null);
             return null;
         }
-        // What an extractor throws fails the task, as in Kafka Streams: no handler is asked about it.
+        // As in Kafka Streams, an exception from the extractor fails the task without calling a handler.
         long timestamp = takesRecordTimestamp && record.timestamp() >= 0
                 ? record.timestamp()
                 : extractor.extract(consumerRecord(partition, record, key, value, headers), partitionTime);

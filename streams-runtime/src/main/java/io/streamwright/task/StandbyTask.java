@@ -24,10 +24,7 @@ public final class StandbyTask implements AutoCloseable {
     /**
      * Opens the stores.
      *
-     * @param definition of the task
-     * @param environment of the task
-     * @param settings handlers and the default timestamp extractor
-     * @throws io.streamwright.errors.LockException if somebody else has the directory open
+     * @throws io.streamwright.errors.LockException if the task directory is in use
      */
     public StandbyTask(TaskDefinition definition, TaskEnvironment environment, TaskSettings settings) {
         this.id = environment.taskId();
@@ -76,12 +73,12 @@ public final class StandbyTask implements AutoCloseable {
                 .sum();
     }
 
-    /** Returns the content, for other threads: it is always a little behind. */
+    /** Returns the stores' content for other threads. It lags behind the active task. */
     public TaskView view() {
         return context.stores().view();
     }
 
-    /** Closes the stores; what they have is kept. */
+    /** Closes the stores, keeping their local state. */
     @Override
     public void close() {
         List<Runnable> steps = new ArrayList<>();

@@ -13,12 +13,9 @@ import java.util.Optional;
 import org.apache.kafka.common.serialization.Serde;
 
 /**
- * What a store sees of its task.
+ * The context passed to a task's stores.
  *
  * <p>Owner: the task.
- *
- * @param environment the application around the task
- * @param cursor what the task is working on
  */
 record StoreContext(TaskEnvironment environment, Cursor cursor) implements StateStoreContext {
     @Override

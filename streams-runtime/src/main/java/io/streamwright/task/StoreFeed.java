@@ -34,12 +34,11 @@ final class StoreFeed {
     private long records;
 
     /**
-     * Makes the nodes; the processor is made when the first record comes.
+     * Builds the nodes. The processor is created later, by {@link #open()}.
      *
-     * @param part the source and the processor, alone
-     * @param context of the stores
-     * @param handlers asked about records that fail; what they want written is not
-     * @param defaultExtractor for a source that names none
+     * @param part contains only the source and the processor
+     * @param handlers the exception handlers, whose dead letters are discarded
+     * @param defaultExtractor used if the source has no extractor
      */
     StoreFeed(SubTopology part, TaskContext context, RecordHandlers handlers, TimestampExtractor defaultExtractor) {
         this.context = context;

@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes of one task share while they run.
+ * The runtime state shared by the nodes of one task.
  *
  * <p>Owner: the task.
  */
@@ -44,12 +44,9 @@ final class TaskContext {
     private @Nullable TransactionId transactionId;
 
     /**
-     * Makes the context.
+     * Creates the context.
      *
-     * @param environment the application around the task
-     * @param program the part of the program that the task runs
-     * @param globals the application's global stores
-     * @param openStores opens the stores, which ask the cursor for the time of the record at work
+     * @param openStores opens the stores, which read the current record from the given cursor
      */
     TaskContext(
             TaskEnvironment environment,
@@ -94,7 +91,7 @@ final class TaskContext {
         return stores.store(name);
     }
 
-    /** Returns what the task sees of a global store; empty if there is none of that name. */
+    /** Returns the task's read-only view of a global store; empty if there is none of that name. */
     Optional<StateStore> globalStore(String name) {
         return readGlobals.computeIfAbsent(name, any -> globals.readOnly(name, new StoreContext(environment, cursor)));
     }
@@ -140,7 +137,7 @@ final class TaskContext {
         return drops;
     }
 
-    /** Returns how many records operators left aside, aborted ones included. */
+    /** Returns the number of records that operators dropped, including in aborted transactions. */
     long dropped() {
         return drops.total();
     }
@@ -157,16 +154,12 @@ final class TaskContext {
                 environment.taskId(), node.name(), program.label(node.name()), timestamp, partition, raw);
     }
 
-    /** Returns where the work stands, in words for messages. */
+    /** Describes the current record and node for error messages. */
     String whereabouts() {
         return cursor.describe(program::label);
     }
 
-    /**
-     * The next transaction begins.
-     *
-     * @param startOffsets by input partition, the first offset that is not committed
-     */
+    /** Marks the start of the next transaction, given its first offset in each input partition. */
     void transactionBeginsAt(Map<TopicPartition, Long> startOffsets) {
         hasOutput = false;
         transactionId = new TransactionId(environment.taskId(), startOffsets);
@@ -180,7 +173,7 @@ final class TaskContext {
         return known;
     }
 
-    /** Returns the date of work that no record causes: stream time, or the wall clock before there is any. */
+    /** Returns the timestamp for work without an input record: stream time if known, otherwise wall-clock time. */
     long workTimeMs() {
         return time.streamTime() == TaskTime.UNKNOWN ? environment.clock().nowMs() : time.streamTime();
     }

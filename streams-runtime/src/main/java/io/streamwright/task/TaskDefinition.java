@@ -14,16 +14,13 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a task runs, and on which partitions. Immutable.
+ * The sub-topology, input partitions and stores of a task.
  *
- * @param subTopology the part of the program
- * @param inputs by input partition, the name of the source node that reads it
- * @param stores the stores of its processors
- * @param restoredThrough by store, the processor that its records go through again when it is restored; others are restored from the
- *     records as they are
- * @param globals the application's global stores
- * @param offsetResets where to begin a partition without a committed offset; the earliest record if it is missing
- * @param requireNeverCommitted throws for a partition whose committed offset is missing because it has expired
+ * @param inputs the name of the source node for each input partition
+ * @param restoredThrough by store, the processor that reprocesses its records during restoration; other stores are
+ *     restored by copying the records
+ * @param offsetResets the reset policy for partitions without a committed offset; earliest if absent
+ * @param requireNeverCommitted throws for a partition whose committed offset has expired
  */
 public record TaskDefinition(
         SubTopology subTopology,
@@ -44,14 +41,13 @@ public record TaskDefinition(
     @FunctionalInterface
     public interface GlobalStores {
 
-        /** There are none. */
+        /** For an application without global stores. */
         GlobalStores NONE = (name, reader) -> Optional.empty();
 
         /**
-         * Returns what one task sees of a store: what is committed when it looks.
+         * Returns one task's read-only view of a global store's latest committed state.
          *
-         * @param name the store
-         * @param reader the task that asks; default serdes come from it
+         * @param reader the reading task's context, which provides the default serdes
          * @return empty if there is no global store of that name
          */
         Optional<StateStore> readOnly(String name, StateStoreContext reader);

@@ -13,16 +13,13 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a task is told about the application around it. Immutable.
+ * The identity of a task, and the application's configuration and services.
  *
- * @param applicationId the application's id
- * @param taskId the task
- * @param configs the application's settings, as the program gave them
- * @param stateDirectory where the task's stores live
+ * @param configs the configuration as the user supplied it
+ * @param stateDirectory the directory of the task's stores
  * @param keySerde the default key serde; null if none is configured
  * @param valueSerde the default value serde; null if none is configured
- * @param clock dates commits and punctuations
- * @param metrics the application's
+ * @param clock the time source for commits and punctuations
  */
 public record TaskEnvironment(
         String applicationId,
@@ -33,14 +30,14 @@ public record TaskEnvironment(
         @Nullable Serde<?> valueSerde,
         Clock clock,
         StreamsMetrics metrics) {
-    /** In the place of a task's id: what keeps the application's global stores, which belong to no task. */
+    /** The placeholder task id of global stores, which belong to no task. */
     public static final TaskId GLOBAL = new TaskId(-1, -1);
 
     public TaskEnvironment {
         configs = Collections.unmodifiableMap(new LinkedHashMap<>(configs));
     }
 
-    /** Returns a clock that never goes back, in milliseconds: durations are measured with it. */
+    /** Returns monotonic time in milliseconds, for measuring durations. */
     long monotonicMs() {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
@@ -61,7 +58,7 @@ public record TaskEnvironment(
         return serde;
     }
 
-    /** Returns the settings whose names begin with the prefix, without it. */
+    /** Returns the settings that start with a prefix, with the prefix removed. */
     Map<String, Object> configsWithPrefix(String prefix) {
         Map<String, Object> found = new LinkedHashMap<>();
         configs.forEach((key, value) -> {

@@ -8,15 +8,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/**
- * A task cannot go on by itself; its transaction was taken back. The message says which task, which record and which processor.
- * Immutable.
- */
+/** An error that stopped a task and rolled back its transaction. The message names the task, record and processor. */
 public final class TaskFailure extends StreamsException {
     private static final long serialVersionUID = 1L;
 
     private final transient List<ProducerRecord<byte[], byte[]>>
-            deadLetters; // for this process only: they are no Serializable
+            deadLetters; // not Serializable
 
     TaskFailure(TaskId task, String where, Throwable error) {
         super(message(task, where, error), cause(error));
@@ -28,7 +25,7 @@ public final class TaskFailure extends StreamsException {
         }
     }
 
-    /** What the program threw, not what carried it here. */
+    /** Unwraps a {@link RecordFault} to the original exception. */
     private static Throwable cause(Throwable error) {
         Throwable cause = error instanceof RecordFault ? error.getCause() : null;
         return cause == null ? error : cause;
@@ -40,14 +37,14 @@ public final class TaskFailure extends StreamsException {
                 + (isOurs(error) ? error.getMessage() : error.toString());
     }
 
-    /** Whether its message says all: its class means nothing to the reader. */
+    /** Returns whether the error is an internal wrapper, whose class name would not help the user. */
     private static boolean isOurs(Throwable error) {
         return error instanceof RecordFault || error instanceof TransactionFailedException;
     }
 
     /**
-     * Returns what the program's handlers want written about it. It was not in the transaction, which was taken back: it is to be
-     * written in one of its own. Each has the source's topic, partition and offset and the number of the attempt in its headers.
+     * Returns the dead letters from the exception handler. They need a separate transaction, since the failed one was
+     * aborted. Their headers hold the source topic, partition and offset, and the attempt number.
      */
     public List<ProducerRecord<byte[], byte[]>> deadLetters() {
         return deadLetters;

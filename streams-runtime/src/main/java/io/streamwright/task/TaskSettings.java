@@ -5,18 +5,17 @@ import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.time.TimeSettings;
 
 /**
- * A task's limits, and what is done where a program leaves it open. Immutable.
+ * The limits and defaults of a task.
  *
- * @param commitIntervalMs how long a transaction stays open at most before it is committed, in milliseconds
- * @param transactionTimeoutMs how old a transaction may become before the log aborts it, in milliseconds
- * @param uncommittedMaxBytes how much its stores may hold uncommitted before it commits early; negative: no limit
- * @param heldOutputMaxBytes how much output it may hold during a commit before it stops processing
+ * @param commitIntervalMs the age at which a transaction is due to commit
+ * @param transactionTimeoutMs the age at which the log aborts a transaction
+ * @param uncommittedMaxBytes the size of uncommitted store writes that forces an early commit; negative for no limit
+ * @param heldOutputMaxBytes the size of output buffered during a commit at which processing pauses
  * @param maxIdleMs value of {@code max.task.idle.ms}
- * @param maxBufferedRecords how many records of a partition may wait before it is paused
+ * @param maxBufferedRecords the number of queued records at which a partition is paused
  * @param stateMemoryMaxBytes the process's budget for committed state on the heap
- * @param defaultExtractor for sources that name no timestamp extractor
- * @param handlers decide about single records that fail
- * @param time the settings about event time
+ * @param defaultExtractor used by sources without their own timestamp extractor
+ * @param time the event-time settings
  */
 public record TaskSettings(
         long commitIntervalMs,
@@ -30,7 +29,7 @@ public record TaskSettings(
         RecordHandlers handlers,
         TimeSettings time) {
 
-    /** Returns the limits of one of several tasks that share what is given for the application. */
+    /** Returns these settings with the limits on uncommitted writes and held output divided among the tasks. */
     public TaskSettings sharedBy(int tasks) {
         int shares = Math.max(1, tasks);
         return new TaskSettings(

@@ -9,17 +9,15 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A task as it stood after a step; for other threads. Immutable.
+ * A snapshot of a task after a step, for other threads. Record counts include aborted transactions.
  *
- * @param state what it is doing
- * @param records how many records it has processed, aborted ones included
- * @param dropped how many records operators left aside, as they were late or lacked something, aborted ones included
- * @param faults which records failed and what became of them, aborted ones included
- * @param transactions what became of its transactions
- * @param consumed by input partition, the offset before which everything is processed
- * @param waiting what waits for event time; empty if nothing does
- * @param settled whether everything done is committed and nothing fetched waits
- * @param sampleVersion the version of the upstream progress that it knows; {@link Long#MAX_VALUE} if it needs none
+ * @param state the name of the task's phase or transaction state
+ * @param records the number of records processed
+ * @param dropped the number of late or incomplete records that operators dropped
+ * @param consumed the next offset to process in each input partition
+ * @param waiting the suppressed updates that wait for event time, if any
+ * @param settled whether all work is committed and no input is queued
+ * @param sampleVersion the latest version of upstream progress seen; {@link Long#MAX_VALUE} if the task needs none
  */
 public record TaskStatus(
         String state,
@@ -35,7 +33,7 @@ public record TaskStatus(
         consumed = Map.copyOf(consumed);
     }
 
-    /** Returns what the task has counted. */
+    /** Returns the task's totals. Dropped records include those skipped by exception handlers. */
     public TaskCounters counters() {
         return new TaskCounters(
                 records,

@@ -9,16 +9,16 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a task stood when it met a fault. Immutable.
+ * The context passed to exception handlers.
  *
- * <p>Headers are those that were read, whatever processors have added to them since: a dead letter shows the record as it came.
+ * <p>The headers are those of the original input record, without any that processors added, so that a dead letter
+ * reproduces the input.
  *
- * @param taskId the task
- * @param processorNodeId the source, processor or sink
- * @param processor the same with the place at which the program asked for it, for messages
- * @param timestamp of the input record, as it was extracted, or of the punctuation
- * @param source where the input record is from; null if there is none
- * @param raw the input record as the log holds it; null if there is none
+ * @param processorNodeId the name of the source, processor or sink
+ * @param processor that name with its call site in user code, for messages
+ * @param timestamp the extracted timestamp of the input record, or the punctuation time
+ * @param source the input partition; null if there is no input record
+ * @param raw the serialized input record; null if there is none
  */
 public record FaultContext(
         TaskId taskId,
@@ -58,7 +58,7 @@ public record FaultContext(
         return raw == null ? null : raw.value();
     }
 
-    /** Returns the place in words, for messages. */
+    /** Describes the record and node for error messages. */
     String describe() {
         String node = "processor=" + processor;
         return source == null

@@ -5,10 +5,10 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * How many faults a task has met. A transaction that is repeated counts its faults again. Immutable.
+ * A task's record errors by kind, omitting zero counts. A retried transaction counts its errors again.
  *
- * @param dropped after how many the work went on, by kind; kinds without any are left out
- * @param failed how many took their transaction back, by kind; kinds without any are left out
+ * @param dropped errors after which the record was skipped
+ * @param failed errors that aborted the transaction
  */
 public record FaultCounts(Map<FaultKind, Long> dropped, Map<FaultKind, Long> failed) {
     public static final FaultCounts NONE = new FaultCounts(Map.of(), Map.of());
@@ -39,7 +39,6 @@ public record FaultCounts(Map<FaultKind, Long> dropped, Map<FaultKind, Long> fai
         return new FaultCounts(dropped, plusOne(failed, kind));
     }
 
-    /** Returns these counts and others together. */
     public FaultCounts plus(FaultCounts others) {
         return new FaultCounts(sum(dropped, others.dropped), sum(failed, others.failed));
     }

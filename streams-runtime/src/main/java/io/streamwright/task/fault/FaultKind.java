@@ -2,13 +2,13 @@ package io.streamwright.task.fault;
 
 import io.streamwright.StreamsConfig;
 
-/** On which part of its way through a task a record fails. */
+/** The stage in which a record fails. */
 public enum FaultKind {
-    /** It is read and cannot be deserialized. */
+    /** An input record cannot be deserialized. */
     DESERIALIZATION(StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG),
-    /** A processor, a punctuation or what is emitted for a commit throws. */
+    /** A processor throws while processing, punctuating or emitting results for a commit. */
     PROCESSING(StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG),
-    /** It cannot be serialized, or the log refuses it. */
+    /** An output record cannot be serialized, or the log rejects it. */
     PRODUCTION(StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG);
 
     private final String setting;
@@ -17,7 +17,7 @@ public enum FaultKind {
         this.setting = setting;
     }
 
-    /** Returns the setting of the handler that is asked. */
+    /** Returns the configuration key of this stage's exception handler. */
     String setting() {
         return setting;
     }

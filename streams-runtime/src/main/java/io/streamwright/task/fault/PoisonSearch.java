@@ -8,13 +8,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the record that makes its transaction abort again and again: each transaction that is done again takes half as many records,
- * until one stands alone. Its neighbours are committed on the way.
+ * Finds a record that repeatedly aborts its transaction, by bisection. Each retry takes half as many records until one
+ * is isolated. The other records are committed along the way.
  *
  * <p>Owner: the task.
  */
 public final class PoisonSearch {
-    /** So many aborts in a row may be chance. */
+    /** This many consecutive aborts are treated as transient. */
     private static final int ABORTS_BEFORE_SEARCH = 1;
 
     /** A writer needs a few attempts to identify rejected output, which then goes to the production handler. */
@@ -33,7 +33,7 @@ public final class PoisonSearch {
     private int abortsInARow;
     private int rejectionsAlone;
 
-    /** How many records from the last commit on may hide the one; 0 if none is searched. */
+    /** The number of records after the last commit that may include the poison record; 0 if not searching. */
     private long suspects;
 
     private long limit = UNLIMITED;
@@ -43,7 +43,7 @@ public final class PoisonSearch {
         this.task = task;
     }
 
-    /** A record is taken into the transaction. */
+    /** Counts a record of the open transaction. */
     public void taken() {
         taken++;
     }
@@ -53,7 +53,7 @@ public final class PoisonSearch {
         return taken >= limit;
     }
 
-    /** Returns why the next record is not to be processed: with it alone the transaction aborted; null if it is. Once. */
+    /** Returns and clears the error that marks the next record as poison; null if it can be processed. */
     @Nullable
     public Exception takeVerdict() {
         Exception verdict = condemnedBy;
@@ -62,9 +62,9 @@ public final class PoisonSearch {
     }
 
     /**
-     * The log refused the transaction.
+     * Records that the log rejected the transaction.
      *
-     * @return whether the next one will be smaller, or leave the one record out
+     * @return whether the next attempt will be smaller, or will not process the isolated record
      */
     public boolean refused(Throwable cause) {
         abortsInARow++;
@@ -114,7 +114,7 @@ public final class PoisonSearch {
         taken -= sealed;
     }
 
-    /** The transaction is taken back; what it took will be taken again. */
+    /** Resets the record count after a rollback. */
     public void rewound() {
         taken = 0;
     }

@@ -5,14 +5,15 @@ import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * A record fails its task: nobody is asked about it any more. The message says what and why, {@link #where} says where. Immutable.
+ * A record error that fails the task and is not passed to further record exception handlers. The message gives the
+ * reason, and {@link #where} the location.
  */
 public final class RecordFault extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String where;
     private final transient List<ProducerRecord<byte[], byte[]>>
-            deadLetters; // for this process only: they are no Serializable
+            deadLetters; // not Serializable
 
     RecordFault(String message, String where, Exception cause, List<ProducerRecord<byte[], byte[]>> deadLetters) {
         super(message, cause);
@@ -25,12 +26,12 @@ public final class RecordFault extends RuntimeException {
         return new RecordFault(String.valueOf(failure.getMessage()), where, failure, deadLetters);
     }
 
-    /** Returns the place in words: the record and the node of the topology. */
+    /** Describes the record and node at which the error occurred. */
     public String where() {
         return where;
     }
 
-    /** Returns what is to be written about it when its transaction has been taken back, in a transaction of its own. */
+    /** Returns the dead letters to write in a separate transaction after the abort. */
     public List<ProducerRecord<byte[], byte[]>> deadLetters() {
         return deadLetters;
     }

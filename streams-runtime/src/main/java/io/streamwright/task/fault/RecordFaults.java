@@ -31,33 +31,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the program's handlers about a task's faults and does what they say (KIP-161, KIP-1033, KIP-1034).
+ * Passes a task's record errors to the exception handlers and applies their responses (KIP-161, KIP-1033, KIP-1034).
  *
- * <p>A fault is either dropped, and its dead letters go into the task's transaction, or it fails the task. What fails the task stays
- * failed until the task is taken back, even if a processor catches the exception: see {@link #check}. No handler is asked about
+ * <p>Either the record is dropped and its dead letters join the task's transaction, or the task fails. A failure
+ * persists until the task is rolled back, even if a processor catches the exception: see {@link #check}. These errors
+ * bypass the handlers:
  *
  * <ul>
- *   <li>failures of the log: they are the transaction's;
- *   <li>a store that is broken: to go on would be to go on with wrong data;
- *   <li>a value of the wrong class: with a wrong serde every record has it. Kafka Streams fails these too, but only where the node
- *       that throws is the first one behind a source; below another processor it asks about that one.
+ *   <li>Failures of the log, which the transaction handles.
+ *   <li>Store failures, since continuing would use wrong data.
+ *   <li>{@code ClassCastException}, since a wrong serde would cause it for every record. Kafka Streams also fails on
+ *       it, but only in a direct child of a source; further down, it calls the handler for the parent processor.
  * </ul>
  *
  * <p>Owner: the task.
  */
 public final class RecordFaults {
-    /** Of this many drops of a kind one is logged, the first among them. */
+    /** One in this many drops of each kind is logged, starting with the first. */
     static final int DROPS_PER_LINE = 1_000;
 
-    /** How often a refused record is handed to the log again if its handler wants that each time. */
+    /** Maximum retries of a rejected record whose handler keeps returning {@code RETRY}. */
     static final int MAX_RETRIES = 5;
 
-    /** Header of dead letters that outlive their transaction: which failure in a row it was, without a commit in between, from 1. */
+    /** Header of dead letters written after an abort: the number of failures since the last commit, starting at 1. */
     static final String ATTEMPT_HEADER = "__streamwright.errors.attempt";
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordFaults.class);
 
-    /** Causes may form a circle. */
+    /** Guards against cyclic cause chains. */
     private static final int MAX_DEPTH = 50;
 
     private final RecordHandlers handlers;
@@ -74,17 +75,16 @@ public final class RecordFaults {
 
     private boolean overranSinceCommit;
 
-    /** Creates it for work outside of transactions, where a handler has no time limit. */
+    /** Creates an instance for use outside transactions, where handlers have no time limit. */
     public RecordFaults(RecordHandlers handlers, Output output, HeldOutput held) {
         this(handlers, output, held, Clock.system(), Long.MAX_VALUE);
     }
 
     /**
-     * Makes it for one task.
+     * Creates an instance for one task.
      *
-     * @param handlers what the program wants
-     * @param output takes the dead letters of what is dropped
-     * @param held keeps them while the previous transaction commits
+     * @param output receives the dead letters of dropped records
+     * @param held buffers them while the previous transaction commits
      */
     public RecordFaults(
             RecordHandlers handlers, Output output, HeldOutput held, Clock clock, long transactionTimeoutMs) {
@@ -95,19 +95,15 @@ public final class RecordFaults {
         this.output = output;
     }
 
-    /** Returns what was met so far. */
     public FaultCounts counts() {
         return counts;
     }
 
     /**
-     * A record cannot be deserialized. Returns if it is to be skipped.
+     * Handles a deserialization error. Returns normally if the record should be skipped.
      *
-     * @param at the source
-     * @param record as it was read
-     * @param what what was tried, for messages
-     * @param error what the deserializer threw
-     * @throws RecordFault if it fails the task
+     * @param what describes the failed operation, for messages
+     * @throws RecordFault if the task must fail
      */
     public void unreadable(FaultContext at, ConsumerRecord<byte[], byte[]> record, String what, Exception error) {
         DeserializationExceptionHandler handler = handlers.deserialization();
@@ -126,14 +122,12 @@ public final class RecordFaults {
     }
 
     /**
-     * A processor, a punctuation or what is emitted for a commit threw, or something that it called. Returns if the work goes on
-     * behind it.
+     * Handles an exception thrown while processing, punctuating or emitting results for a commit. Returns normally if
+     * processing should continue.
      *
-     * @param at the node
-     * @param record what it was given; null if it had no record
-     * @param error what it threw
-     * @throws RecordFault if it fails the task
-     * @throws LogCallFailedException if the log failed, or the program says that its transaction has: that is no fault of the record
+     * @param record the node's input; null if there was none
+     * @throws RecordFault if the task must fail
+     * @throws LogCallFailedException if the log failed, or the error classifier reports a transaction error
      */
     public void unprocessed(FaultContext at, @Nullable Record<?, ?> record, Exception error) {
         check();
@@ -170,7 +164,7 @@ public final class RecordFaults {
         }
     }
 
-    /** Returns the error among the causes that the program means to be one of its transaction; null if there is none. */
+    /** Returns the first error in the cause chain that the classifier treats as a transaction error, or null. */
     private @Nullable RuntimeException ofTheTransaction(FaultContext at, Exception error) {
         Throwable cause = error;
         for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
@@ -216,14 +210,10 @@ public final class RecordFaults {
     }
 
     /**
-     * An output record cannot be serialized. Returns if it is to be left out.
+     * Handles a serialization error. Returns normally if the output record should be dropped.
      *
-     * @param at the sink
-     * @param record as the sink was given it
-     * @param what what was tried, for messages
-     * @param error what the serializer threw
-     * @param origin which serializer
-     * @throws RecordFault if it fails the task
+     * @param what describes the failed operation, for messages
+     * @throws RecordFault if the task must fail
      */
     public void unserializable(
             FaultContext at,
@@ -245,15 +235,12 @@ public final class RecordFaults {
     }
 
     /**
-     * An output record was refused.
+     * Handles a rejected output record.
      *
-     * @param at the sink
-     * @param record serialized
-     * @param what what was tried, for messages
-     * @param refusal why it was refused
-     * @param attempt how often it was tried by now
-     * @return whether to try again; if not, it is to be left out
-     * @throws RecordFault if it fails the task
+     * @param what describes the failed operation, for messages
+     * @param attempt the number of attempts so far
+     * @return true to retry, false to drop the record
+     * @throws RecordFault if the task must fail
      */
     public boolean isTriedAgain(
             FaultContext at, ProducerRecord<byte[], byte[]> record, String what, KafkaException refusal, int attempt) {
@@ -402,9 +389,9 @@ public final class RecordFaults {
     }
 
     /**
-     * Writes dead letters that outlive their transaction into the present one.
+     * Writes the dead letters of an aborted transaction into the current one.
      *
-     * @throws StreamsException if one is refused
+     * @throws StreamsException if one is rejected
      */
     public void write(List<ProducerRecord<byte[], byte[]>> letters) {
         for (ProducerRecord<byte[], byte[]> letter : letters) {
@@ -463,7 +450,7 @@ public final class RecordFaults {
     }
 
     /**
-     * Throws what failed the task again: a processor may have caught it, and what it did about it must not be committed.
+     * Rethrows the error that failed the task. A processor may have caught it, but its work must not be committed.
      *
      * @throws RecordFault if the task has failed
      */
@@ -485,7 +472,7 @@ public final class RecordFaults {
         failuresInARow = fatal == null ? 0 : 1;
     }
 
-    /** The task's transaction is taken back, with what failed it. */
+    /** Clears the failure after a rollback. */
     public void rewound() {
         fatal = null;
     }

@@ -6,12 +6,9 @@ import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler;
 
 /**
- * What a program wants done about single records. Immutable; the handlers are shared by all tasks.
+ * The application's exception handlers for individual records, shared by all tasks.
  *
- * @param deserialization asked about records that cannot be read
- * @param processing asked about records that a processor throws at
- * @param production asked about records that cannot be serialized or that the log refuses
- * @param classifier says which errors of processors are errors of the transaction
+ * @param classifier decides which processor exceptions are transaction errors
  */
 public record RecordHandlers(
         DeserializationExceptionHandler deserialization,
@@ -20,8 +17,8 @@ public record RecordHandlers(
         ErrorClassifier classifier) {
 
     /**
-     * Returns handlers that answer as these do, but for dead letters. A store that is restored meets the same bad records again, and each
-     * instance meets those of a global store: letters would be written again and again.
+     * Returns handlers that make the same decisions but discard dead letters. These would otherwise be duplicated by
+     * every restore of a store, and by every instance that reads a global store.
      */
     public RecordHandlers withoutLetters() {
         return UnwrittenLetters.of(this);

@@ -13,12 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The program's handlers, without their dead letters. A store that is restored meets the same bad records again, and each instance meets
- * those of a global store: letters would be written again and again.
- *
- * <p>Thread-safe: holds nothing that changes.
- */
+/** Wraps exception handlers to discard their dead letters. See {@link RecordHandlers#withoutLetters}. */
 final class UnwrittenLetters {
     private static final Logger LOG = LoggerFactory.getLogger(UnwrittenLetters.class);
 
@@ -26,7 +21,6 @@ final class UnwrittenLetters {
 
     private UnwrittenLetters() {}
 
-    /** Returns handlers that answer as the given ones do, but for the letters. */
     static RecordHandlers of(RecordHandlers handlers) {
         return new RecordHandlers(
                 new Deserialization(handlers.deserialization()),
@@ -56,7 +50,6 @@ final class UnwrittenLetters {
         }
     }
 
-    /** Immutable, but for the program's handler. */
     private record Deserialization(DeserializationExceptionHandler asked) implements DeserializationExceptionHandler {
         @Override
         public DeserializationExceptionHandler.Response handleError(
@@ -71,7 +64,6 @@ final class UnwrittenLetters {
         }
     }
 
-    /** Immutable, but for the program's handler. */
     private record Processing(ProcessingExceptionHandler asked) implements ProcessingExceptionHandler {
         @Override
         public ProcessingExceptionHandler.Response handleError(

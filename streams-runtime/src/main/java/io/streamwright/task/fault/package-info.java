@@ -1,8 +1,9 @@
 /**
- * Records that cannot be read, processed or written: the program's handlers are asked, what they say is done, and it is counted.
+ * Handles and counts records that cannot be deserialized, processed or written, using the application's exception
+ * handlers.
  *
- * <p>Runs on the thread of the worker that owns the task. May use {@code task.output}, {@code transaction}, {@code log} and the
- * API; knows neither the task's graph nor what happens to a transaction whose task fails.
+ * <p>Runs on the thread of the worker that owns the task. May use {@code task.output}, {@code transaction}, {@code log}
+ * and the API. Independent of the processor graph and of transaction recovery.
  */
 @NullMarked
 package io.streamwright.task.fault;

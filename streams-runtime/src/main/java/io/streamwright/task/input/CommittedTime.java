@@ -40,7 +40,7 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
         this(partitionTime, closings, new SavedTimes());
     }
 
-    /** Returns the metadata. */
+    /** Encodes this as offset metadata. */
     public String encode() {
         int size = saved.sizeBytes()
                 + closings.keySet().stream()
@@ -59,7 +59,10 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
         return Base64.getEncoder().encodeToString(bytes.array());
     }
 
-    /** Reads metadata; {@link #NONE} if there is nothing that can be read, which is logged and costs only lateness. */
+    /**
+     * Decodes offset metadata. Returns {@link #NONE} if it is empty or unreadable. The latter is only logged, since it
+     * merely resets event time.
+     */
     public static CommittedTime decode(String metadata) {
         if (metadata.isEmpty()) {
             return NONE;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class InputQueue {
     private final TopicPartition partition;
     private final InputSource source;
-    // Fetched lists as they came, so that nothing is copied per record.
+    // Keeps the fetched lists, to avoid copying each record.
     private final ArrayDeque<Batch> fetched = new ArrayDeque<>();
     private List<LogRecord> firstBatch = List.of();
     private int nextInFirst;
@@ -44,7 +44,6 @@ public final class InputQueue {
         return source;
     }
 
-    /** Returns how many records wait. */
     public int size() {
         return size;
     }
@@ -54,7 +53,7 @@ public final class InputQueue {
         return partitionTime;
     }
 
-    /** Forgets what was fetched and goes on at an offset. */
+    /** Discards the queued records and continues at an offset. */
     public void reset(long offset, long partitionTime) {
         fetched.clear();
         firstBatch = List.of();
@@ -95,7 +94,7 @@ public final class InputQueue {
         return fetchedOffset;
     }
 
-    /** Returns the next record without taking it; null if none waits. Skips what its timestamp extractor refuses. */
+    /** Returns the next record without removing it, or null if there is none. Skips records that the source drops. */
     @Nullable
     public InputRecord peek() {
         while (head == null && size > 0) {
@@ -142,7 +141,7 @@ public final class InputQueue {
         return keys;
     }
 
-    /** Returns the offset to commit: everything before it is processed, or is no record. */
+    /** Returns the offset to commit. All records before it are processed. */
     public long consumedOffset() {
         return size > 0 ? first().offset() : fetchedOffset;
     }

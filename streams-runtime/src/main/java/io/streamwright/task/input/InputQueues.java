@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task's input: takes the record with the smallest timestamp among its partitions, and waits where one of them is behind
+ * Selects the record with the smallest timestamp among a task's input partitions, waiting for lagging partitions
  * (KIP-695).
  *
  * <p>Owner: the task.
@@ -28,11 +28,9 @@ public final class InputQueues {
     private long waitingSinceMs = NOT_WAITING;
 
     /**
-     * Makes empty queues.
+     * Groups the queues of a task, one per partition.
      *
-     * @param queues one for each partition
-     * @param maxIdleMs how long to wait for a partition that has no data on the log; -1 does not even wait for data that is
-     *     known to be there
+     * @param maxIdleMs how long to wait for an empty partition without lag; -1 never waits, even if there is lag
      */
     public InputQueues(List<InputQueue> queues, long maxIdleMs) {
         queues.forEach(queue -> byPartition.put(queue.partition(), queue));
@@ -79,7 +77,7 @@ public final class InputQueues {
         return queue;
     }
 
-    /** Returns the partition whose newest processed record is the oldest. */
+    /** Returns the partition with the lowest partition time. */
     public TopicPartition slowest() {
         InputQueue slowest = queues[0];
         for (InputQueue queue : queues) {
@@ -90,7 +88,7 @@ public final class InputQueues {
         return slowest.partition();
     }
 
-    /** Returns the queue whose next record is the earliest; the first of several; null if all are empty. */
+    /** Returns the queue whose next record has the smallest timestamp, the first on a tie; null if all are empty. */
     @Nullable
     public InputQueue earliest() {
         if (queues.length == 1) {
@@ -109,11 +107,11 @@ public final class InputQueues {
     }
 
     /**
-     * Returns whether the earliest record may be processed: each partition has one, or nothing earlier can come from those
-     * that have none, as far as the program wants to wait for it.
+     * Returns whether the earliest record may be processed: every partition has a queued record, waiting is disabled,
+     * or the empty partitions have no lag and {@code max.task.idle.ms} has passed.
      *
-     * @param nowMs the wall clock
-     * @param lag how many records of a partition lie on the log behind what was fetched; empty if not known yet
+     * @param nowMs the monotonic time
+     * @param lag returns the number of unfetched offsets of a partition; empty if unknown
      */
     public boolean mayProcess(long nowMs, Function<TopicPartition, OptionalLong> lag) {
         int nonEmpty = nonEmptyCount();

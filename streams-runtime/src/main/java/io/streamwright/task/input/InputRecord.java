@@ -4,10 +4,5 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A record that is next to be processed. Immutable.
- *
- * @param raw as the log holds it
- * @param record what enters the graph
- */
+/** An input record in its serialized and deserialized forms. */
 public record InputRecord(LogRecord raw, Record<@Nullable Object, @Nullable Object> record) {}

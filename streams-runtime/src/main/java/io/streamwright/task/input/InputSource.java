@@ -13,23 +13,21 @@ import org.jspecify.annotations.Nullable;
 public interface InputSource {
 
     /**
-     * Reads one record of the log.
+     * Deserializes a record and extracts its timestamp.
      *
-     * @param partition where it is from
-     * @param record as the log holds it
-     * @param partitionTime highest timestamp seen on the partition, which an extractor may fall back to; -1 if unknown
-     * @return the record, or null if it is to be skipped
+     * @param partitionTime the partition's highest timestamp, which an extractor may fall back to; -1 if unknown
+     * @return the record, or null if it should be skipped
      */
     @Nullable
     InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime);
 
     /**
-     * Gives a record to the processing handler instead of the graph, as its transaction aborts whenever it is processed.
+     * Passes a record that keeps aborting its transaction to the processing exception handler, without processing it.
      *
-     * @param error what the log said
+     * @param error the cause of the abort
      */
     void condemn(Record<@Nullable Object, @Nullable Object> record, Exception error);
 
-    /** Lets a record enter the graph; returns when everything that came of it is done. */
+    /** Passes a record through the graph, returning after all its results are processed. */
     void process(Record<@Nullable Object, @Nullable Object> record);
 }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Says where a partition is read from that the application has never committed.
+ * Chooses the start offset of input partitions that have no committed offset.
  *
  * <p>Owner: the task.
  */
@@ -26,12 +26,10 @@ public final class StartOffsets {
     private final Map<TopicPartition, Long> chosen = new HashMap<>();
 
     /**
-     * Chooses nothing yet.
+     * Creates an instance that looks up offsets on demand.
      *
-     * @param topics says what the log holds
-     * @param resets what sources ask for, by partition
      * @param requireNeverCommitted throws if a partition's committed offset was lost
-     * @param clock what an age is counted back from
+     * @param clock the time source for duration-based resets
      */
     public StartOffsets(
             LogTopics topics,
@@ -45,15 +43,15 @@ public final class StartOffsets {
     }
 
     /**
-     * Returns the first offset to read: as the source asks, from the earliest record if it does not say. The answer stays the same
-     * until an offset is committed: what was chosen once is not chosen anew because a transaction was taken back.
+     * Returns the first offset to read under the source's reset policy, which defaults to earliest. The result is
+     * cached, so that a rollback before the first commit returns to the same offset.
      */
     public long of(TopicPartition partition) {
         requireNeverCommitted.accept(partition);
         return chosen.computeIfAbsent(partition, this::choose);
     }
 
-    /** Chooses anew, because what was chosen or committed is not on the log any more. */
+    /** Applies the reset policy again, after the chosen or committed offset has gone out of range. */
     public long again(TopicPartition partition) {
         chosen.remove(partition);
         return chosen.computeIfAbsent(partition, this::choose);
@@ -86,18 +84,18 @@ public final class StartOffsets {
         return reset == null ? AutoOffsetReset.Strategy.EARLIEST : reset.strategy();
     }
 
-    /** Returns whether where a partition begins depends on when the application was started: another start would begin elsewhere. */
+    /** Returns whether the start offset depends on when the application starts. */
     public boolean isMoving(TopicPartition partition) {
         return EnumSet.of(AutoOffsetReset.Strategy.LATEST, AutoOffsetReset.Strategy.BY_DURATION)
                 .contains(strategy(partition));
     }
 
-    /** Returns whether the source says where to go on if offsets are lost. */
+    /** Returns whether the partition has an explicit reset policy other than none. */
     public boolean isChosen(TopicPartition partition) {
         return resets.containsKey(partition) && strategy(partition) != AutoOffsetReset.Strategy.NONE;
     }
 
-    /** Returns what the log holds of a partition, in words. */
+    /** Describes a partition's available offset range, for error messages. */
     public String held(TopicPartition partition) {
         return "offsets from " + bound(topics.startOffsets(List.of(partition)), partition) + " to "
                 + bound(topics.stableOffsets(List.of(partition)), partition);

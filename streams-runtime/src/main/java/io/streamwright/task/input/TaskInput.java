@@ -4,13 +4,13 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The reader that feeds a task, as far as the task needs it.
+ * The operations that a task needs from its worker's reader.
  *
  * <p>Owner: the worker.
  */
 public interface TaskInput {
 
-    /** Goes on reading a partition at an offset, and forgets what was fetched of it. */
+    /** Moves a partition's read position, discarding prefetched records. */
     void seek(TopicPartition partition, long offset);
 
     /** Returns how many offsets of a partition are not fetched yet; empty if that is not known. */

@@ -102,9 +102,9 @@ public final class TaskInputs {
     }
 
     /**
-     * Goes on behind the gap of each partition that has nothing left to process.
+     * Resets the offset of each out-of-range partition whose queue is empty.
      *
-     * @throws StreamsException if the source does not say where to go on
+     * @throws StreamsException if the source has no reset policy
      */
     public void skipGaps() {
         if (lost.isEmpty()) {

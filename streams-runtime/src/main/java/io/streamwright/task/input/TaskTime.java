@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Event time as a task has seen it: the highest timestamp of all its partitions, and which windows it has closed.
+ * A task's stream time, and the times up to which it has closed windows.
  *
- * <p>Belongs to the transaction: a rewind begins it anew from what was committed.
+ * <p>Both are transactional: a rewind resets them to their committed values.
  *
  * <p>Owner: the task.
  */
@@ -29,17 +29,17 @@ public final class TaskTime {
         }
     }
 
-    /** Returns by store up to when its windows have closed, their final results passed on. */
+    /** Returns, by store, the time up to which windows have closed and their final results were emitted. */
     public Map<String, Long> closings() {
         return Collections.unmodifiableMap(closings);
     }
 
-    /** Windows of a store have closed up to a time, in milliseconds since the epoch. */
+    /** Records that a store's windows have closed up to a time, in milliseconds since the epoch. */
     public void close(String store, long closeMs) {
         closings.merge(store, closeMs, Math::max);
     }
 
-    /** Forgets everything; {@link #advance} it by the committed partition times, and {@link #close} what was closed. */
+    /** Clears all times. The caller restores the committed ones with {@link #advance} and {@link #close}. */
     public void restart() {
         streamTime = UNKNOWN;
         closings.clear();

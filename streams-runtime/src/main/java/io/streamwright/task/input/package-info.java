@@ -1,8 +1,8 @@
 /**
- * What waits to be processed: fetched records by partition, the order in which they are taken, and where a partition begins.
+ * A task's input: the queues of fetched records, their processing order and the start offsets.
  *
- * <p>Runs on the thread of the worker that owns the task. May use {@code log} and the API; knows neither the task's graph nor its
- * transaction.
+ * <p>Runs on the thread of the worker that owns the task. May use {@code log} and the API. Independent of the processor
+ * graph and the transaction.
  */
 @NullMarked
 package io.streamwright.task.input;

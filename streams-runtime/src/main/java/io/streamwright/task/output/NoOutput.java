@@ -5,11 +5,9 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of what keeps a store outside of any transaction: nothing may leave.
+ * Rejects all records. Used by processors that maintain a store outside a transaction.
  *
- * <p>Immutable.
- *
- * @param part number of the sub-topology, for messages
+ * @param part the sub-topology id, for messages
  */
 public record NoOutput(int part) implements Output {
 

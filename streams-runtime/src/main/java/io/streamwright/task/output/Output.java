@@ -5,20 +5,20 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a task's records go.
+ * The destination of a task's output records.
  *
- * <p>A record may be refused for what it is or where it shall go. That is an answer, not a failure: nothing was written and the
- * transaction is as it was before. A failure of the log is thrown.
+ * <p>If a record is rejected because of its content or destination, the error is returned: nothing was written and the
+ * transaction is unaffected. Failures of the log are thrown.
  *
  * <p>Owner: the task.
  */
 public interface Output {
 
     /**
-     * Makes sure that a topic is there, which may create it.
+     * Checks that a topic exists, which may create it.
      *
-     * @return what is wrong with the topic; null if it can be written
-     * @throws io.streamwright.transaction.LogCallFailedException if the log cannot say
+     * @return the reason why the topic cannot be written, or null if it can
+     * @throws io.streamwright.transaction.LogCallFailedException if the lookup fails
      */
     @Nullable
     KafkaException lookUp(String topic);
@@ -33,13 +33,12 @@ public interface Output {
     /**
      * Writes a record into the task's transaction.
      *
-     * @param topic where to; need not have been looked up
-     * @param partition which of its partitions; null: by the key, or in turn if there is none
+     * @param topic need not have been looked up
+     * @param partition null to partition by key, or to rotate through the partitions if the key is null
      * @param timestamp milliseconds since the epoch, not negative
-     * @param key serialized key; null for none
-     * @param value serialized value; null for a tombstone
-     * @param headers in their order; kept, not copied
-     * @return why it was refused; null if it was written
+     * @param value null for a tombstone
+     * @param headers retained without copying
+     * @return the reason for a rejection, or null if the record was written
      * @throws io.streamwright.transaction.LogCallFailedException if the log failed
      */
     @Nullable

@@ -16,9 +16,9 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a task's records into its transaction, and tells records that the log refuses from failures of the log.
+ * Writes a task's records into its transaction, distinguishing rejected records from failures of the log.
  *
- * <p>Topics are looked up once each. A record's size is checked by the log's writer before it takes the record: see {@link
+ * <p>Topic lookups are cached. The log's writer checks a record's size before accepting it: see {@link
  * io.streamwright.log.TransactionalWriter#append}.
  *
  * <p>Owner: the task.
@@ -30,10 +30,10 @@ public final class TransactionOutput implements Output {
     private @Nullable OutputTopic lastUsed;
 
     /**
-     * Makes an output that knows no topic yet.
+     * Creates an output.
      *
-     * @param transaction takes the records
-     * @param partitionCount looks up a topic, which may create it, and returns a live view of its partition count; throws if there is no such topic
+     * @param partitionCount looks up a topic, which may create it, and returns a live view of its partition count;
+     *     throws if there is no such topic
      */
     public TransactionOutput(Appending transaction, Function<String, IntSupplier> partitionCount) {
         this.transaction = transaction;
@@ -114,7 +114,7 @@ public final class TransactionOutput implements Output {
         }
     }
 
-    /** Only what leaves the transaction as it was is a refusal, by the contract of the log's writer. */
+    /** Returns the error if the writer's contract says that the transaction is unaffected; otherwise rethrows it. */
     private KafkaException refusal(String topic, LogCallFailedException call) {
         if (call.failure() instanceof UnknownTopicOrPartitionException unknown) {
             forget(topic);
@@ -129,13 +129,13 @@ public final class TransactionOutput implements Output {
         throw call;
     }
 
-    /** A topic that is gone is looked up again: it may have been created anew. */
+    /** Evicts a missing topic from the cache, since it may be recreated. */
     private void forget(String topic) {
         known.remove(topic);
         lastUsed = null;
     }
 
-    /** The task's transaction, as far as records leave by it. Arguments: as those of the log's writer. */
+    /** Appends records to the task's transaction. The arguments are those of the log's writer. */
     public interface Appending {
         void append(
                 TopicPartition partition,

@@ -1,8 +1,8 @@
 /**
- * How a record leaves a task: the topics that it goes to, their partitions, and its way into the task's transaction.
+ * A task's output: topic lookup, partitioning and appending to the transaction.
  *
- * <p>Runs on the thread of the worker that owns the task. May use {@code transaction}, {@code log} and the API; knows neither the
- * task's graph nor what the program wants done about a record that is refused.
+ * <p>Runs on the thread of the worker that owns the task. May use {@code transaction}, {@code log} and the API.
+ * Independent of the processor graph and the exception handlers.
  */
 @NullMarked
 package io.streamwright.task.output;
