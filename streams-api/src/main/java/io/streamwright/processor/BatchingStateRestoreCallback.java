@@ -5,11 +5,11 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Puts a changelog's records back into their store, many at a time. Owner: the task's worker thread. */
+/** Restores a store from batches of changelog records. Called on the task's worker thread. */
 public interface BatchingStateRestoreCallback extends StateRestoreCallback {
 
     /**
-     * Takes a batch of records, in the order of the changelog.
+     * Restores a batch of records, given in changelog order.
      *
      * @param records serialized keys and values; a null value means that the key was deleted
      */

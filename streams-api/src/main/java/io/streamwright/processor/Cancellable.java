@@ -1,9 +1,9 @@
 package io.streamwright.processor;
 
-/** Ends a schedule. Owner: the task's worker thread. */
+/** A handle for cancelling a scheduled punctuation. Use it only on the task's worker thread. */
 @FunctionalInterface
 public interface Cancellable {
 
-    /** Ends it: the punctuator is not called again. Calling it twice does nothing more. */
+    /** Cancels all future calls of the punctuator. Idempotent. */
     void cancel();
 }

@@ -2,14 +2,14 @@ package io.streamwright.processor;
 
 import java.io.IOException;
 
-/** Tells a store that its task's transaction was committed. Owner: the task's worker thread. */
+/** Notifies a store that its task's transaction has committed. Called on the task's worker thread. */
 @FunctionalInterface
 public interface CommitCallback {
 
     /**
-     * The transaction was committed.
+     * Called after the transaction has committed.
      *
-     * @throws IOException if the store cannot note it; the task then stops
+     * @throws IOException if the store cannot record the commit; this stops the task
      */
     void onCommit() throws IOException;
 }

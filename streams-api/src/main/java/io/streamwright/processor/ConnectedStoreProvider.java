@@ -4,7 +4,7 @@ import io.streamwright.state.StoreBuilder;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Brings the stores that a processor uses along with the processor's supplier (KIP-401). */
+/** Lets a processor supplier declare the stores that its processors use (KIP-401). */
 public interface ConnectedStoreProvider {
 
     /**

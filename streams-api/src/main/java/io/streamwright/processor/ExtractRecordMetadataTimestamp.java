@@ -2,11 +2,7 @@ package io.streamwright.processor;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/**
- * Takes the timestamp that the record carries, and leaves open what to do if that is negative.
- *
- * <p>Immutable.
- */
+/** Extracts the record's own timestamp. Subclasses handle negative timestamps. */
 abstract class ExtractRecordMetadataTimestamp implements TimestampExtractor {
 
     @Override
@@ -16,7 +12,7 @@ abstract class ExtractRecordMetadataTimestamp implements TimestampExtractor {
     }
 
     /**
-     * Answers for a record whose own timestamp is negative.
+     * Returns the timestamp to use for a record whose own timestamp is negative.
      *
      * @param record the record
      * @param recordTimestamp its timestamp
@@ -26,7 +22,7 @@ abstract class ExtractRecordMetadataTimestamp implements TimestampExtractor {
     public abstract long onInvalidTimestamp(
             ConsumerRecord<Object, Object> record, long recordTimestamp, long partitionTime);
 
-    /** Returns where a record stands, for messages. */
+    /** Formats the record's topic, partition and offset for messages. */
     static String place(ConsumerRecord<Object, Object> record) {
         return "topic " + record.topic() + ", partition " + record.partition() + ", offset " + record.offset();
     }

@@ -3,13 +3,13 @@ package io.streamwright.processor;
 import io.streamwright.errors.StreamsException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Takes the record's own timestamp; a record with a negative one fails its task. The default. Immutable. */
+/** The default extractor, which uses the record's own timestamp and fails the task if it is negative. */
 public class FailOnInvalidTimestamp extends ExtractRecordMetadataTimestamp {
 
-    /** Makes the extractor. */
+    /** Creates the extractor. */
     public FailOnInvalidTimestamp() {}
 
-    /** Throws, always. */
+    /** Always throws a {@link StreamsException}. */
     @Override
     public long onInvalidTimestamp(ConsumerRecord<Object, Object> record, long recordTimestamp, long partitionTime) {
         throw new StreamsException("record without a valid timestamp: " + place(record) + ", timestamp "

@@ -4,12 +4,12 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the record's own timestamp; a record with a negative one is dropped with a warning. Thread-safe: holds nothing. */
+/** Extracts the record's own timestamp, and drops the record with a warning if it is negative. */
 public class LogAndSkipOnInvalidTimestamp extends ExtractRecordMetadataTimestamp {
 
     private static final Logger log = LoggerFactory.getLogger(LogAndSkipOnInvalidTimestamp.class);
 
-    /** Makes the extractor. */
+    /** Creates the extractor. */
     public LogAndSkipOnInvalidTimestamp() {}
 
     /** Returns the negative timestamp, which drops the record. */

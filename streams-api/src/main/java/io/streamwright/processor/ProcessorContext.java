@@ -10,10 +10,10 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link io.streamwright.kstream.ValueTransformerWithKey} works with. Processors have
- * {@link io.streamwright.processor.api.ProcessorContext} instead.
+ * The context of a {@link io.streamwright.kstream.ValueTransformerWithKey}. Processors use {@link
+ * io.streamwright.processor.api.ProcessorContext} instead.
  *
- * <p>Owner: the task's worker thread.
+ * <p>Use it only on the task's worker thread.
  */
 public interface ProcessorContext {
 
@@ -37,18 +37,16 @@ public interface ProcessorContext {
      */
     Serde<?> valueSerde();
 
-    /** Returns the directory that belongs to the task. */
+    /** Returns the task's state directory. */
     File stateDir();
 
-    /** Returns the application's metrics, to which a program may add its own. */
+    /** Returns the application's metrics registry, which also accepts custom metrics. */
     StreamsMetrics metrics();
 
     /**
-     * Registers a store to be restored from its changelog. Stores do so themselves when a task opens them.
+     * Registers a store for restoration from its changelog. Stores register themselves during initialization.
      *
-     * @param store the store
-     * @param stateRestoreCallback takes the changelog's records
-     * @throws UnsupportedOperationException in a transformer: its stores are those that it is connected to
+     * @throws UnsupportedOperationException if called by a transformer, which can only use its connected stores
      */
     void register(StateStore store, StateRestoreCallback stateRestoreCallback);
 
@@ -59,76 +57,72 @@ public interface ProcessorContext {
      * @param <S> the store's type, as its builder made it
      * @throws IllegalArgumentException if no such store is connected
      */
-    @SuppressWarnings("TypeParameterUnusedInFormals") // the peer's signature: programs assign the store without a cast
+    @SuppressWarnings("TypeParameterUnusedInFormals") // as in Kafka Streams, so that callers need no cast
     <S extends StateStore> S getStateStore(String name);
 
     /**
-     * Has a punctuator called at intervals until it is cancelled or the transformer is closed; as
-     * {@link io.streamwright.processor.api.ProcessingContext#schedule(Duration, PunctuationType, Punctuator)}.
+     * Schedules a periodic punctuation until it is cancelled or the transformer is closed. See {@link
+     * io.streamwright.processor.api.ProcessingContext#schedule(Duration, PunctuationType, Punctuator)}.
      *
-     * @param interval at least 1 ms
-     * @param type which clock counts
-     * @param callback what to call
-     * @return ends the schedule
+     * @return a handle for cancelling the punctuation
      * @throws IllegalArgumentException if the interval is shorter than 1 ms
      */
     Cancellable schedule(Duration interval, PunctuationType type, Punctuator callback);
 
     /**
-     * Has a punctuator called at intervals that are counted from a fixed moment (KIP-1146).
+     * Schedules a periodic punctuation aligned to a start time, so that it is due at the same times in all tasks
+     * (KIP-1146).
      *
-     * @param startTime calls are due at this moment and at whole intervals behind it
-     * @param interval at least 1 ms
-     * @param type which clock counts
-     * @param callback what to call
-     * @return ends the schedule
+     * @param startTime the punctuation is due at this time and at every multiple of the interval after it
+     * @return a handle for cancelling the punctuation
      * @throws IllegalArgumentException if the interval is shorter than 1 ms
      */
     Cancellable schedule(Instant startTime, Duration interval, PunctuationType type, Punctuator callback);
 
     /**
-     * Passes a record to all children.
+     * Forwards a record to all child nodes.
      *
-     * @throws io.streamwright.errors.StreamsException in a transformer: it returns the value, and the key stays
+     * @throws io.streamwright.errors.StreamsException if called by a value transformer, which must return its result
      */
     <K extends @Nullable Object, V extends @Nullable Object> void forward(K key, V value);
 
     /**
-     * Passes a record to some children.
+     * Forwards a record to the child nodes selected by {@code to}.
      *
-     * @throws io.streamwright.errors.StreamsException in a transformer: it returns the value, and the key stays
+     * @throws io.streamwright.errors.StreamsException if called by a value transformer, which must return its result
      */
     <K extends @Nullable Object, V extends @Nullable Object> void forward(K key, V value, To to);
 
-    /** Asks for the task's transaction to be committed soon: after the record at work, not before this call returns. */
+    /** Requests a commit of the task's transaction. It happens after the current record, not during this call. */
     void commit();
 
-    /** Returns the topic of the record at work; null if it is none of a topic, as in a punctuation or when a join looks up a row. */
+    /** Returns the current record's topic, or null if there is none, as in a punctuation or a join lookup. */
     @Nullable
     String topic();
 
-    /** Returns the partition of the record at work; -1 if it is none of a topic. */
+    /** Returns the current record's partition, or -1 if it was not read from a topic. */
     int partition();
 
-    /** Returns the offset of the record at work; -1 if it is none of a topic. */
+    /** Returns the current record's offset, or -1 if it was not read from a topic. */
     long offset();
 
-    /** Returns the headers of the record at work; those that are added go on with it. Empty if it has none. */
+    /** Returns the current record's headers, possibly empty. Added headers are forwarded with the record. */
     Headers headers();
 
     /**
-     * Returns the timestamp of the record at work, or of the row that a join looks up, in milliseconds since the epoch. It is the time of
-     * the punctuation in one, -1 for a row that is missing, and 0 while nothing is at work.
+     * Returns the current record's timestamp, in milliseconds since the epoch. During a join lookup this is the row's
+     * timestamp, or -1 if the row is missing. During a punctuation it is the punctuation time, and outside of
+     * processing it is 0.
      */
     long timestamp();
 
-    /** Returns the application's settings by name, those of the program's own included. */
+    /** Returns the application's configuration, including custom properties. */
     Map<String, Object> appConfigs();
 
-    /** Returns the settings whose names start with the prefix, without it. */
+    /** Returns the configuration properties that start with the prefix, with the prefix removed. */
     Map<String, Object> appConfigsWithPrefix(String prefix);
 
-    /** Returns the wall-clock time, in milliseconds since the epoch; what a test sets in a test. */
+    /** Returns the wall-clock time, or the mocked time in a test, in milliseconds since the epoch. */
     long currentSystemTimeMs();
 
     /** Returns the highest timestamp that the task has processed, in milliseconds since the epoch; -1 before the first record. */

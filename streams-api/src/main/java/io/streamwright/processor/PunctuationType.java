@@ -1,9 +1,9 @@
 package io.streamwright.processor;
 
-/** Which clock drives a punctuation. */
+/** The clock that triggers a punctuation. */
 public enum PunctuationType {
-    /** The highest timestamp that the task has processed; stands still while no record comes. */
+    /** The highest timestamp that the task has processed. It does not advance while no records arrive. */
     STREAM_TIME,
-    /** The machine's clock. */
+    /** The system clock. */
     WALL_CLOCK_TIME
 }

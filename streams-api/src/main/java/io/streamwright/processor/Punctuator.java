@@ -1,13 +1,14 @@
 package io.streamwright.processor;
 
-/** What a processor has called at intervals. Owner: the task's worker thread. */
+/** A periodic callback scheduled by a processor. Called on the task's worker thread. */
 @FunctionalInterface
 public interface Punctuator {
 
     /**
-     * The time has come.
+     * Called when the punctuation is due.
      *
-     * @param timestamp the stream time or the wall-clock time at which the call is made, in milliseconds since the epoch
+     * @param timestamp the stream time or the wall-clock time at which the call is made, in milliseconds since the
+     *     epoch
      */
     void punctuate(long timestamp);
 }

@@ -3,11 +3,7 @@ package io.streamwright.processor;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where the record at work came from.
- *
- * <p>Valid during the call that it was passed to.
- */
+/** Metadata of the record being processed. Valid only during the call that receives it. */
 public interface RecordContext {
 
     /** Returns the input topic; null in a punctuation. */
@@ -26,9 +22,9 @@ public interface RecordContext {
     /** Returns the record's headers. */
     Headers headers();
 
-    /** Returns the input record's key as it was read; null if it had none, or if it was not kept. */
+    /** Returns the input record's serialized key, or null if it had none or the bytes were not retained. */
     byte @Nullable [] sourceRawKey();
 
-    /** Returns the input record's value as it was read; null if it had none, or if it was not kept. */
+    /** Returns the input record's serialized value, or null if it had none or the bytes were not retained. */
     byte @Nullable [] sourceRawValue();
 }

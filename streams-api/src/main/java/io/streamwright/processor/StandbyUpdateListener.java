@@ -3,39 +3,34 @@ package io.streamwright.processor;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Follows what standby tasks load from changelogs (KIP-988).
+ * Listens to the progress of standby tasks as they read their changelogs (KIP-988).
  *
- * <p>Called by the loop that loads: return soon, as copies fall behind meanwhile. An exception that it throws goes to the
- * uncaught exception handler.
+ * <p>Callbacks run on the thread that updates the standbys, so slow callbacks increase standby lag. Exceptions go to
+ * the uncaught exception handler.
  */
 public interface StandbyUpdateListener {
 
-    /** Why a standby ends. */
+    /** The reason why a standby task stops updating. */
     enum SuspendReason {
-        /** The task is a standby elsewhere, or nowhere, from now on. */
+        /** The standby task is no longer assigned to this instance. */
         MIGRATED,
-        /** The task is run here from now on. */
+        /** The standby task has become an active task on this instance. */
         PROMOTED
     }
 
     /**
-     * A store begins to be followed.
+     * Called when a standby store starts reading its changelog partition.
      *
-     * @param topicPartition the changelog partition that it follows
-     * @param storeName the store
-     * @param startingOffset offset of the first record to load
+     * @param startingOffset the offset of the first record to load
      */
     void onUpdateStart(TopicPartition topicPartition, String storeName, long startingOffset);
 
     /**
-     * Records were put into the store.
+     * Called after a batch from the changelog partition has been written to the store.
      *
-     * @param topicPartition the changelog partition
-     * @param storeName the store
-     * @param taskId the task that has the store
-     * @param batchEndOffset the last offset that the store has now
-     * @param batchSize how many records there were; none if only markers were passed
-     * @param currentEndOffset where the changelog ends, as far as is known
+     * @param batchEndOffset the last changelog offset applied to the store
+     * @param batchSize the number of records; 0 if the batch held only transaction markers
+     * @param currentEndOffset the last known end offset of the changelog
      */
     void onBatchLoaded(
             TopicPartition topicPartition,
@@ -46,13 +41,10 @@ public interface StandbyUpdateListener {
             long currentEndOffset);
 
     /**
-     * The store is followed no longer.
+     * Called when a standby store stops reading its changelog partition.
      *
-     * @param topicPartition the changelog partition
-     * @param storeName the store
-     * @param storeOffset the last offset that the store has; -1 if it has none
-     * @param currentEndOffset where the changelog ends, as far as is known
-     * @param reason why
+     * @param storeOffset the last changelog offset applied to the store, or -1 if there is none
+     * @param currentEndOffset the last known end offset of the changelog
      */
     void onUpdateSuspended(
             TopicPartition topicPartition,

@@ -2,12 +2,12 @@ package io.streamwright.processor;
 
 import org.jspecify.annotations.Nullable;
 
-/** Puts one record of a changelog back into its store. Owner: the task's worker thread. */
+/** Restores a store from its changelog, one record at a time. Called on the task's worker thread. */
 @FunctionalInterface
 public interface StateRestoreCallback {
 
     /**
-     * Takes one record.
+     * Restores one changelog record.
      *
      * @param key the serialized key
      * @param value the serialized value; null if the key was deleted

@@ -3,25 +3,23 @@ package io.streamwright.processor;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Follows the restoring of stores.
+ * Listens to the progress of state restoration.
  *
- * <p>Called by whichever worker restores: one listener serves all of them, so it must be thread-safe. An exception
- * that it throws goes to the uncaught exception handler.
+ * <p>All workers share one listener, so it must be thread-safe. Exceptions go to the uncaught exception handler.
  */
 public interface StateRestoreListener {
 
     /**
-     * A store begins to be restored.
+     * Called when a store starts restoring.
      *
-     * @param partition the changelog partition it is restored from
-     * @param storeName the store
-     * @param startOffset offset of the first record to read
-     * @param endOffset where it ends: one behind the last record to read
+     * @param partition the changelog partition
+     * @param startOffset the offset of the first record to restore
+     * @param endOffset the offset at which restoration ends, exclusive
      */
     void onRestoreStart(TopicPartition partition, String storeName, long startOffset, long endOffset);
 
     /**
-     * Records were put into the store.
+     * Called after a batch of records has been restored.
      *
      * @param partition the changelog partition
      * @param storeName the store
@@ -31,16 +29,15 @@ public interface StateRestoreListener {
     void onBatchRestored(TopicPartition partition, String storeName, long batchEndOffset, long numRestored);
 
     /**
-     * The store is restored.
+     * Called when a store is fully restored.
      *
      * @param partition the changelog partition
-     * @param storeName the store
-     * @param totalRestored how many records were read in all
+     * @param totalRestored the total number of records restored
      */
     void onRestoreEnd(TopicPartition partition, String storeName, long totalRestored);
 
     /**
-     * Restoring stops early, because the task was closed or went to another worker.
+     * Called when restoration stops early because the task was closed or moved to another worker.
      *
      * @param partition the changelog partition
      * @param storeName the store

@@ -10,10 +10,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that belongs to one task.
+ * A state store of one task.
  *
- * <p>Owner: the task's worker thread. A store that programs write themselves is opened, restored from its changelog and closed by
- * the engine.
+ * <p>Use it only on the task's worker thread. The engine also opens, restores and closes custom stores.
  */
 public interface StateStore {
 
@@ -21,21 +20,20 @@ public interface StateStore {
     String name();
 
     /**
-     * Opens the store; called once, before restoring.
+     * Opens the store. Called once, before restoration.
      *
-     * <p>A store that is restored from a changelog registers itself with
-     * {@link StateStoreContext#register(StateStore, StateRestoreCallback)}.
+     * <p>To be restored from a changelog, the store must call {@link StateStoreContext#register(StateStore,
+     * StateRestoreCallback)}.
      *
-     * @param context what the store may know of its task
-     * @param root the store as processors will see it: this one, or what the engine wraps around it
+     * @param root the store that processors use: either this store or the engine's wrapper around it
      */
     void init(StateStoreContext context, StateStore root);
 
     /**
-     * Makes everything written so far durable, together with the changelog offsets that it reflects.
+     * Persists all writes so far, together with the corresponding changelog offsets.
      *
-     * @param changelogOffsets for each changelog partition the offset behind the last record that the store reflects; empty if
-     *     the store has no changelog
+     * @param changelogOffsets for each changelog partition, the offset after the last record applied to the store;
+     *     empty if the store has no changelog
      */
     default void commit(Map<TopicPartition, Long> changelogOffsets) {}
 
@@ -51,34 +49,32 @@ public interface StateStore {
     /** Closes the store; closing again does nothing. */
     void close();
 
-    /** Returns whether the content outlives the process. */
+    /** Returns whether the store's data survives a restart of the process. */
     boolean persistent();
 
     /** Returns whether the store can be read and written. */
     boolean isOpen();
 
     /**
-     * Answers a question (KIP-796).
+     * Executes an interactive query (KIP-796).
      *
-     * @param query the question
-     * @param positionBound how far the store must be to answer
-     * @param config how to answer
-     * @return an answer, or why there is none; a store that knows no questions says so
+     * @param positionBound the position that the store must have reached
+     * @return the result or a failure; the default implementation fails with {@code UNKNOWN_QUERY_TYPE}
      */
     default <R> QueryResult<R> query(Query<R> query, PositionBound positionBound, QueryConfig config) {
         return QueryResult.forUnknownQueryType(query, this);
     }
 
     /**
-     * Returns how far the store is: which input has taken effect on it.
+     * Returns the input offsets up to which the store has been updated.
      *
-     * @throws UnsupportedOperationException if the store does not know
+     * @throws UnsupportedOperationException if the store does not track its position
      */
     default Position getPosition() {
         throw new UnsupportedOperationException(getClass().getName() + " does not know how far it is");
     }
 
-    /** Returns how many bytes of memory the writes take that are not committed; 0 if there are none or it is not known. */
+    /** Returns the approximate memory used by uncommitted writes, in bytes, or 0 if unknown. */
     default long approximateNumUncommittedBytes() {
         return 0;
     }

@@ -8,9 +8,9 @@ import java.util.Optional;
 import org.apache.kafka.common.serialization.Serde;
 
 /**
- * What a store may know of its task, and where it registers itself to be restored.
+ * Gives a store access to its task's metadata and lets it register for restoration.
  *
- * <p>Owner: the task's worker thread.
+ * <p>Use it only on the task's worker thread.
  */
 public interface StateStoreContext {
 
@@ -20,7 +20,7 @@ public interface StateStoreContext {
     /** Returns the id of the task that the store belongs to. */
     TaskId taskId();
 
-    /** Returns where the record at work came from; empty while none is, as in a punctuation. */
+    /** Returns the current input record's metadata, or empty if there is no such record, as in a punctuation. */
     Optional<RecordMetadata> recordMetadata();
 
     /**
@@ -40,7 +40,7 @@ public interface StateStoreContext {
     /** Returns the application's metrics, to which a store may add its own. */
     StreamsMetrics metrics();
 
-    /** Returns the directory that belongs to the task. */
+    /** Returns the task's state directory. */
     File stateDir();
 
     /**
@@ -52,7 +52,7 @@ public interface StateStoreContext {
     void register(StateStore store, StateRestoreCallback restoreCallback);
 
     /**
-     * Registers a store to be restored from its changelog, and to be told of commits.
+     * Registers a store for restoration from its changelog and for commit notifications.
      *
      * @param store the store
      * @param restoreCallback takes the changelog's records, in order
@@ -60,9 +60,9 @@ public interface StateStoreContext {
      */
     void register(StateStore store, StateRestoreCallback restoreCallback, CommitCallback commitCallback);
 
-    /** Returns the application's settings by name, those of the program's own included. */
+    /** Returns the application's configuration, including custom properties. */
     Map<String, Object> appConfigs();
 
-    /** Returns the settings whose names start with the prefix, without it. */
+    /** Returns the configuration properties that start with the prefix, with the prefix removed. */
     Map<String, Object> appConfigsWithPrefix(String prefix);
 }

@@ -4,7 +4,7 @@ import io.streamwright.errors.TaskIdFormatException;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** Names a task: one sub-topology at work on one partition. Immutable. */
+/** Identifies a task by its sub-topology and partition. */
 public class TaskId implements Comparable<TaskId> {
 
     private static final Comparator<TaskId> ORDER =
@@ -13,12 +13,7 @@ public class TaskId implements Comparable<TaskId> {
     private final int subtopology;
     private final int partition;
 
-    /**
-     * Names the task of a sub-topology and a partition.
-     *
-     * @param subtopology the sub-topology's number, from 0
-     * @param partition the partition's number, from 0
-     */
+    /** Creates a task id from zero-based sub-topology and partition numbers. */
     public TaskId(int subtopology, int partition) {
         this.subtopology = subtopology;
         this.partition = partition;
@@ -35,9 +30,9 @@ public class TaskId implements Comparable<TaskId> {
     }
 
     /**
-     * Reads what {@link #toString()} writes.
+     * Parses a task id of the form {@code <subtopology>_<partition>}.
      *
-     * @throws TaskIdFormatException if the text is not two numbers around an underscore
+     * @throws TaskIdFormatException if the text is not two integers separated by an underscore
      */
     public static TaskId parse(String text) {
         int separator = text.indexOf('_');

@@ -2,11 +2,7 @@ package io.streamwright.processor;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/**
- * Says when the event of an input record happened.
- *
- * <p>One extractor may serve several tasks: it must be thread-safe, or hold nothing.
- */
+/** Extracts the event time from an input record. Must be thread-safe, because tasks may share it. */
 @FunctionalInterface
 public interface TimestampExtractor {
 

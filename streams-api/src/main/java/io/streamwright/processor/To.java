@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Which children a record is forwarded to, and at what time it happened. Immutable. */
+/** Immutable options for forwarding a record: the target child nodes and the timestamp. */
 public final class To {
     private final @Nullable String childName;
     private final OptionalLong timestampMs;
@@ -14,21 +14,17 @@ public final class To {
         this.timestampMs = timestampMs;
     }
 
-    /** Says that a record goes to one child, with the timestamp of the record at work. */
+    /** Forwards to the named child, with the current record's timestamp. */
     public static To child(String childName) {
         return new To(Objects.requireNonNull(childName, "name of a child"), OptionalLong.empty());
     }
 
-    /** Says that a record goes to all children, with the timestamp of the record at work. */
+    /** Forwards to all children, with the current record's timestamp. */
     public static To all() {
         return new To(null, OptionalLong.empty());
     }
 
-    /**
-     * Returns the same with a timestamp of its own.
-     *
-     * @param timestamp in milliseconds since the epoch
-     */
+    /** Returns a copy that forwards with the given timestamp, in milliseconds since the epoch. */
     public To withTimestamp(long timestamp) {
         return new To(childName, OptionalLong.of(timestamp));
     }

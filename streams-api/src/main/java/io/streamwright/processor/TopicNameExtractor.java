@@ -2,14 +2,7 @@ package io.streamwright.processor;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Chooses the topic that a sink writes a record to.
- *
- * <p>One extractor may serve several tasks: it must be thread-safe, or hold nothing.
- *
- * @param <K> the records' keys
- * @param <V> the records' values
- */
+/** Chooses the topic that a sink writes a record to. Must be thread-safe, because tasks may share it. */
 @FunctionalInterface
 public interface TopicNameExtractor<K extends @Nullable Object, V extends @Nullable Object> {
 

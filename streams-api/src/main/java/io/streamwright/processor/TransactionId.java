@@ -8,23 +8,23 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Names a task's transaction by where it began. Immutable.
+ * Identifies a task's transaction by the input offsets at which it began.
  *
- * <p>A transaction that is repeated, after an abort, a crash or a move to another worker, begins at the same offsets and so has the
- * same id. A receiver of effects outside of the log, such as another service, can therefore <em>replace</em>: when a transaction of a
- * task begins at some offsets, everything the receiver holds of that task from there on was taken back. What the id cannot give:
+ * <p>A transaction that is retried after an abort, a crash or a task migration begins at the same offsets and therefore
+ * has the same id. An external system can use this to <em>replace</em> data: when a transaction begins at given
+ * offsets, everything that the task sent earlier from those offsets onward was rolled back. The id has these limits:
  *
  * <ul>
- *   <li>It is no key for the effects of single records. A repeated transaction may end at another offset than it did the first time, and
- *       where it ends the next begins: a record may come again in a transaction of another id. The key of a record's effect is the
- *       application with the record's topic, partition and offset, which never change.
- *   <li>A transaction in which no record was read, as one of punctuations alone, ends where it began: the next one has the same id.
- *   <li>Exactly-once covers what is in the log and in the stores. An effect outside is made at least once, and also by transactions
- *       that are aborted and never repeated alike; it counts once only if the receiver remembers the keys.
+ *   <li>It cannot deduplicate the side effects of single records. A retry may end at a different offset, so a record
+ *       can reappear in a transaction with a different id. Use the application id and the record's topic, partition and
+ *       offset instead, which never change.
+ *   <li>A transaction that consumes no input, such as one with only punctuations, has the same id as the next one.
+ *   <li>Exactly-once covers only topics and stores. External side effects happen at least once, even in aborted
+ *       transactions whose retry behaves differently. The external system must deduplicate them.
  * </ul>
  *
  * @param taskId the task
- * @param startOffsets of each input of the task the first offset that was not committed when the transaction began; at least one
+ * @param startOffsets for each input partition, the first uncommitted offset when the transaction began; not empty
  */
 public record TransactionId(TaskId taskId, Map<TopicPartition, Long> startOffsets) {
 
@@ -47,8 +47,8 @@ public record TransactionId(TaskId taskId, Map<TopicPartition, Long> startOffset
     }
 
     /**
-     * Returns a text that is the same for the same id, in any process: the task, {@code @}, and the inputs in order of topic and
-     * partition with their offsets, for example {@code 0_1@clicks-1:88,orders-1:1207}.
+     * Returns a string that is stable across processes: the task id, {@code @}, and the start offsets sorted by topic
+     * and partition, for example {@code 0_1@clicks-1:88,orders-1:1207}.
      */
     @Override
     public String toString() {

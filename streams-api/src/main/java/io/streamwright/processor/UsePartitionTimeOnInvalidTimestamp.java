@@ -3,10 +3,10 @@ package io.streamwright.processor;
 import io.streamwright.errors.StreamsException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Takes the record's own timestamp; a record with a negative one gets the partition's highest so far. Immutable. */
+/** Extracts the record's own timestamp or, if it is negative, the highest timestamp of the partition so far. */
 public class UsePartitionTimeOnInvalidTimestamp extends ExtractRecordMetadataTimestamp {
 
-    /** Makes the extractor. */
+    /** Creates the extractor. */
     public UsePartitionTimeOnInvalidTimestamp() {}
 
     /**

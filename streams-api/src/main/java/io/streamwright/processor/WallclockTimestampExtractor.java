@@ -3,13 +3,13 @@ package io.streamwright.processor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * Takes the time at which the record is processed: processing time in place of event time.
+ * Uses the current wall-clock time as the timestamp, which gives processing-time semantics.
  *
- * <p>Thread-safe: holds nothing. A record that is processed again after a rewind gets a later timestamp.
+ * <p>A record that is reprocessed after an abort gets a later timestamp.
  */
 public class WallclockTimestampExtractor implements TimestampExtractor {
 
-    /** Makes the extractor. */
+    /** Creates the extractor. */
     public WallclockTimestampExtractor() {}
 
     /** Returns the current time. */

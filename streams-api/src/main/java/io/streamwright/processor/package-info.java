@@ -1,8 +1,8 @@
 /**
- * What a processor works with: stores, punctuation, partitioners, timestamp extractors.
+ * Supporting types of the Processor API: stores, punctuation, partitioners and timestamp extractors.
  *
- * <p>The engine calls what programs implement here on the worker thread that owns the task, one call at a time for each task.
- * May use {@code processor.api}, {@code state} and {@code errors}.
+ * <p>The engine calls user implementations on the task's worker thread, one call at a time for each task. May use
+ * {@code processor.api}, {@code state} and {@code errors}.
  */
 @NullMarked
 package io.streamwright.processor;

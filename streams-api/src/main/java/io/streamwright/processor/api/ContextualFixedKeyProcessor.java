@@ -3,13 +3,9 @@ package io.streamwright.processor.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the context for a fixed-key processor.
+ * A base class for processors that stores the context passed to {@code init}.
  *
- * <p>Owner: the worker thread of its task.
- *
- * @param <KIn> keys that it gets and forwards
- * @param <VIn> values that it gets
- * @param <VOut> values that it forwards
+ * <p>Used only on the task's worker thread.
  */
 public abstract class ContextualFixedKeyProcessor<
                 KIn extends @Nullable Object, VIn extends @Nullable Object, VOut extends @Nullable Object>
@@ -17,10 +13,10 @@ public abstract class ContextualFixedKeyProcessor<
 
     private @Nullable FixedKeyProcessorContext<KIn, VOut> context;
 
-    /** For sub-classes. */
+    /** Constructor for subclasses. */
     protected ContextualFixedKeyProcessor() {}
 
-    /** Keeps the context; who overrides it calls it first. */
+    /** Stores the context. An overriding method must call {@code super.init(context)} first. */
     @Override
     public void init(FixedKeyProcessorContext<KIn, VOut> context) {
         this.context = context;

@@ -3,14 +3,9 @@ package io.streamwright.processor.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the context for a processor.
+ * A base class for processors that stores the context passed to {@code init}.
  *
- * <p>Owner: the worker thread of its task.
- *
- * @param <KIn> keys that it gets
- * @param <VIn> values that it gets
- * @param <KOut> keys that it forwards
- * @param <VOut> values that it forwards
+ * <p>Used only on the task's worker thread.
  */
 public abstract class ContextualProcessor<
                 KIn extends @Nullable Object,
@@ -21,10 +16,10 @@ public abstract class ContextualProcessor<
 
     private @Nullable ProcessorContext<KOut, VOut> context;
 
-    /** For sub-classes. */
+    /** Constructor for subclasses. */
     protected ContextualProcessor() {}
 
-    /** Keeps the context; who overrides it calls it first. */
+    /** Stores the context. An overriding method must call {@code super.init(context)} first. */
     @Override
     public void init(ProcessorContext<KOut, VOut> context) {
         this.context = context;

@@ -1,22 +1,22 @@
 package io.streamwright.processor.api;
 
 /**
- * A processor that holds results back until its task's transaction commits.
+ * A processor that buffers results until its task's transaction commits.
  *
- * <p>A {@link Processor} or {@link FixedKeyProcessor} implements it as well, to forward one result for many records, such as the
- * last value of each key. If the transaction is aborted, the processor is closed and made anew, so what it held vanishes with the
- * transaction and comes again from the records that are read again.
+ * <p>A {@link Processor} or {@link FixedKeyProcessor} can also implement this interface to forward one result for many
+ * records, such as the last value of each key. On an abort the processor is closed and recreated, so its buffered
+ * results are discarded and then recomputed from the reprocessed input.
  *
- * <p>Owner: the worker thread of the task.
+ * <p>Called on the task's worker thread.
  */
 public interface EmitOnCommit {
 
     /**
-     * Forwards everything held back; whatever is forwarded belongs to the transaction that is being prepared.
+     * Forwards all buffered results as part of the current transaction.
      *
-     * <p>Called once for each transaction, upstream processors first, before changelogs and offsets are written. Records may
-     * still come in after the call, from the {@code emitPending()} of a processor that is not upstream of this one; they wait for
-     * the next transaction.
+     * <p>Called before each commit, upstream processors first, before changelogs and offsets are written. Records may
+     * still arrive afterwards, from the {@code emitPending()} of a processor that is not upstream of this one; they
+     * stay buffered until the next transaction.
      */
     void emitPending();
 }

@@ -3,32 +3,24 @@ package io.streamwright.processor.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does the work of one node of a topology without changing keys, so that its output needs no repartitioning (KIP-820).
+ * A processor that cannot change record keys, so its output needs no repartitioning (KIP-820).
  *
- * <p>Owner and life as for a {@link Processor}.
- *
- * @param <KIn> keys that it gets and forwards
- * @param <VIn> values that it gets
- * @param <VOut> values that it forwards
+ * <p>Threading and life cycle are the same as for a {@link Processor}.
  */
 @FunctionalInterface
 public interface FixedKeyProcessor<
         KIn extends @Nullable Object, VIn extends @Nullable Object, VOut extends @Nullable Object> {
 
     /**
-     * Prepares the processor; called once, before any record. Stores are open.
+     * Initializes the processor. Called once, after the stores are opened and before the first record.
      *
-     * @param context what the processor works with until it is closed
+     * @param context valid until the processor is closed
      */
     default void init(FixedKeyProcessorContext<KIn, VOut> context) {}
 
-    /**
-     * Works on one record.
-     *
-     * @param record belongs to the processor for the time of the call and may be forwarded
-     */
+    /** Processes one record. The processor owns the record for the duration of the call and may forward it. */
     void process(FixedKeyRecord<KIn, VIn> record);
 
-    /** Gives up what the processor holds outside of its stores; called once, and nothing can be forwarded any more. */
+    /** Releases the processor's resources, other than its stores. Called once; it cannot forward records. */
     default void close() {}
 }

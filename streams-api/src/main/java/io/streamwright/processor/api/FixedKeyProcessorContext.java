@@ -3,28 +3,19 @@ package io.streamwright.processor.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link FixedKeyProcessor} works with.
+ * The context through which a {@link FixedKeyProcessor} forwards records and accesses its task.
  *
- * <p>Owner: the task's worker thread.
- *
- * @param <KForward> keys of the records
- * @param <VForward> values that may be forwarded
+ * <p>Use it only on the task's worker thread.
  */
 public interface FixedKeyProcessorContext<KForward extends @Nullable Object, VForward extends @Nullable Object>
         extends ProcessingContext {
 
-    /**
-     * Passes a record to all children; they have processed it when this returns.
-     *
-     * @param record the record
-     */
+    /** Forwards a record to all child nodes, which process it before this method returns. */
     <K extends KForward, V extends VForward> void forward(FixedKeyRecord<K, V> record);
 
     /**
-     * Passes a record to one child.
+     * Forwards a record to the named child node.
      *
-     * @param record the record
-     * @param childName the child's name
      * @throws io.streamwright.errors.StreamsException if the processor has no such child
      */
     <K extends KForward, V extends VForward> void forward(FixedKeyRecord<K, V> record, String childName);

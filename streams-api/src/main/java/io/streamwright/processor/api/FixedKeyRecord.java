@@ -5,13 +5,10 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link FixedKeyProcessor} gets and forwards: a record whose key stays as it is, so that the records keep their partition
- * (KIP-820).
+ * The input and output of a {@link FixedKeyProcessor}: a record whose key cannot be changed, which preserves the
+ * partitioning (KIP-820).
  *
- * <p>Immutable but for its headers.
- *
- * @param <K> the key
- * @param <V> the value
+ * <p>Immutable except for its headers.
  */
 public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullable Object> {
 
@@ -22,10 +19,8 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
     }
 
     /**
-     * Fixes the key of a record. For the engine and for tests of processors: a processor forwards what it was given, changed by
-     * the methods below; one that sets keys is a {@link Processor}.
-     *
-     * @param record shares its headers with the result
+     * Wraps a record, sharing its headers. Intended for the engine and for tests. A fixed-key processor should derive
+     * its output from its input with the {@code with...} methods; to change keys, use a {@link Processor}.
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyRecord<K, V> of(
             Record<K, V> record) {
@@ -47,18 +42,18 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
         return record.timestamp();
     }
 
-    /** Returns the headers, to look at or to change. */
+    /** Returns the headers, which are mutable. */
     public Headers headers() {
         return record.headers();
     }
 
-    /** Returns a record that differs in the value; the headers are copied. */
+    /** Returns a copy with the given value. The headers are copied. */
     public <NewV extends @Nullable Object> FixedKeyRecord<K, NewV> withValue(NewV value) {
         return new FixedKeyRecord<>(record.withValue(value));
     }
 
     /**
-     * Returns a record that differs in the timestamp; the headers are copied.
+     * Returns a copy with the given timestamp. The headers are copied.
      *
      * @param timestamp milliseconds since the epoch
      * @throws StreamsException if the timestamp is negative
@@ -67,7 +62,7 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
         return new FixedKeyRecord<>(record.withTimestamp(timestamp));
     }
 
-    /** Returns a record that differs in the headers, which are copied. */
+    /** Returns a copy of this record with a copy of the given headers. */
     public FixedKeyRecord<K, V> withHeaders(Headers headers) {
         return new FixedKeyRecord<>(record.withHeaders(headers));
     }

@@ -15,9 +15,9 @@ import java.util.Optional;
 import org.apache.kafka.common.serialization.Serde;
 
 /**
- * What any processor knows of its task and may ask of it.
+ * Gives a processor access to its task's metadata, stores, punctuations and commits.
  *
- * <p>Owner: the task's worker thread.
+ * <p>Use it only on the task's worker thread.
  */
 public interface ProcessingContext {
 
@@ -28,13 +28,12 @@ public interface ProcessingContext {
     TaskId taskId();
 
     /**
-     * Returns the name of the transaction that the record or punctuation at work belongs to, by where it began: a repeated transaction
-     * has the same. It is for receivers of effects outside of the log; {@link TransactionId} says what it can give and what it cannot.
-     * While a processor is being initialized it is the name of the transaction that comes next.
+     * Returns the id of the current transaction or, during {@code init}, of the next one. A retried transaction has the
+     * same id, which lets external systems detect retries. See {@link TransactionId} for the limits.
      */
     TransactionId transactionId();
 
-    /** Returns where the record at work came from; empty while none is, as in a punctuation. */
+    /** Returns the current input record's metadata, or empty if there is no such record, as in a punctuation. */
     Optional<RecordMetadata> recordMetadata();
 
     /**
@@ -51,10 +50,10 @@ public interface ProcessingContext {
      */
     Serde<?> valueSerde();
 
-    /** Returns the application's metrics, to which a program may add its own. */
+    /** Returns the application's metrics registry, which also accepts custom metrics. */
     StreamsMetrics metrics();
 
-    /** Returns the directory that belongs to the task. */
+    /** Returns the task's state directory. */
     File stateDir();
 
     /**
@@ -64,45 +63,39 @@ public interface ProcessingContext {
      * @param <S> the store's type, as its builder made it
      * @throws io.streamwright.errors.StreamsException if no such store is connected to the processor
      */
-    @SuppressWarnings("TypeParameterUnusedInFormals") // the peer's signature: programs assign the store without a cast
+    @SuppressWarnings("TypeParameterUnusedInFormals") // as in Kafka Streams, so that callers need no cast
     <S extends StateStore> S getStateStore(String name);
 
     /**
-     * Has a punctuator called at intervals until it is cancelled or the processor is closed. The first call is due when the first
-     * interval has passed. A call whose time was missed, by a gap in stream time or a busy worker, is made once and not made up
-     * for.
+     * Schedules a periodic punctuation until it is cancelled or the processor is closed. The first call is due after
+     * one interval. If intervals are missed because stream time jumps or the worker is busy, the punctuator is called
+     * only once for all of them.
      *
-     * @param interval at least 1 ms
-     * @param type which clock counts
-     * @param callback what to call
-     * @return ends the schedule
+     * @return a handle for cancelling the punctuation
      * @throws IllegalArgumentException if the interval is shorter than 1 ms
      */
     Cancellable schedule(Duration interval, PunctuationType type, Punctuator callback);
 
     /**
-     * Has a punctuator called at intervals that are counted from a fixed moment (KIP-1146), so that all tasks are called at the
-     * same times.
+     * Schedules a periodic punctuation aligned to a start time, so that it is due at the same times in all tasks
+     * (KIP-1146).
      *
-     * @param startTime calls are due at this moment and at whole intervals behind it
-     * @param interval at least 1 ms
-     * @param type which clock counts
-     * @param callback what to call
-     * @return ends the schedule
+     * @param startTime the punctuation is due at this time and at every multiple of the interval after it
+     * @return a handle for cancelling the punctuation
      * @throws IllegalArgumentException if the interval is shorter than 1 ms
      */
     Cancellable schedule(Instant startTime, Duration interval, PunctuationType type, Punctuator callback);
 
-    /** Asks for the task's transaction to be committed soon: after the record at work, not before this call returns. */
+    /** Requests a commit of the task's transaction. It happens after the current record, not during this call. */
     void commit();
 
-    /** Returns the application's settings by name, those of the program's own included. */
+    /** Returns the application's configuration, including custom properties. */
     Map<String, Object> appConfigs();
 
-    /** Returns the settings whose names start with the prefix, without it. */
+    /** Returns the configuration properties that start with the prefix, with the prefix removed. */
     Map<String, Object> appConfigsWithPrefix(String prefix);
 
-    /** Returns the wall-clock time, in milliseconds since the epoch; what a test sets in a test. */
+    /** Returns the wall-clock time, or the mocked time in a test, in milliseconds since the epoch. */
     long currentSystemTimeMs();
 
     /** Returns the highest timestamp that the task has processed, in milliseconds since the epoch; -1 before the first record. */

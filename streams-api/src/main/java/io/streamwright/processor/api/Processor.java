@@ -3,16 +3,11 @@ package io.streamwright.processor.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does the work of one node of a topology, record by record.
+ * Processes the records that reach one node of a topology, one at a time.
  *
- * <p>Owner: the worker thread of the task that it was made for. Its fields are not part of the task's transaction: when a
- * transaction is aborted, the engine closes the processor and gets another one from the supplier. What has to last belongs into a
- * store. A processor that holds results back until the commit implements {@link EmitOnCommit} as well.
- *
- * @param <KIn> keys that it gets
- * @param <VIn> values that it gets
- * @param <KOut> keys that it forwards
- * @param <VOut> values that it forwards
+ * <p>A processor runs only on its task's worker thread. Its fields are not transactional: on an abort, the engine
+ * closes the processor and gets a new one from the supplier. Keep durable state in a store. To buffer results until the
+ * commit, also implement {@link EmitOnCommit}.
  */
 @FunctionalInterface
 public interface Processor<
@@ -22,19 +17,15 @@ public interface Processor<
         VOut extends @Nullable Object> {
 
     /**
-     * Prepares the processor; called once, before any record. Stores are open.
+     * Initializes the processor. Called once, after the stores are opened and before the first record.
      *
-     * @param context what the processor works with until it is closed
+     * @param context valid until the processor is closed
      */
     default void init(ProcessorContext<KOut, VOut> context) {}
 
-    /**
-     * Works on one record.
-     *
-     * @param record belongs to the processor for the time of the call and may be forwarded
-     */
+    /** Processes one record. The processor owns the record for the duration of the call and may forward it. */
     void process(Record<KIn, VIn> record);
 
-    /** Gives up what the processor holds outside of its stores; called once, and nothing can be forwarded any more. */
+    /** Releases the processor's resources, other than its stores. Called once; it cannot forward records. */
     default void close() {}
 }

@@ -4,16 +4,7 @@ import io.streamwright.processor.ConnectedStoreProvider;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Makes processors, and may bring their stores along.
- *
- * <p>Called by any worker: it must be thread-safe.
- *
- * @param <KIn> keys that the processors get
- * @param <VIn> values that they get
- * @param <KOut> keys that they forward
- * @param <VOut> values that they forward
- */
+/** Creates processors and optionally declares their stores. Must be thread-safe. */
 @FunctionalInterface
 public interface ProcessorSupplier<
                 KIn extends @Nullable Object,
@@ -22,7 +13,7 @@ public interface ProcessorSupplier<
                 VOut extends @Nullable Object>
         extends ConnectedStoreProvider, Supplier<Processor<KIn, VIn, KOut, VOut>> {
 
-    /** Returns a new processor: a different one at each call, as each task has its own, and a new one after an abort. */
+    /** Returns a new processor on every call. Each task has its own processor and replaces it after an abort. */
     @Override
     Processor<KIn, VIn, KOut, VOut> get();
 }

@@ -9,27 +9,26 @@ import org.apache.kafka.common.Configurable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees the supplier of every processor of a topology, and may put another one in its place (KIP-1112).
+ * Wraps or replaces the processor suppliers of a topology (KIP-1112).
  *
- * <p>Named by {@code processor.wrapper.class}; it needs a constructor without parameters. One is made and configured for each
- * {@link io.streamwright.Topology} with a {@link io.streamwright.TopologyConfig}, and asked once for each processor that is added: those of
- * the program and those that operators of the DSL are made of, but for those that keep global and read-only stores. Which operators there are, their order and their generated names may
- * change with the version and with optimizations.
+ * <p>Set it with {@code processor.wrapper.class}; the class needs a no-argument constructor. One instance is created
+ * and configured for each {@link io.streamwright.Topology} that has a {@link io.streamwright.TopologyConfig}. It is
+ * called once for each user or DSL processor, except those that update global and read-only stores. The DSL's
+ * processors, their order and their generated names may change between versions and with optimizations.
  *
- * <p>Called by the thread that builds the program. An exception that it throws ends the building.
+ * <p>Called on the thread that builds the topology. An exception fails the build.
  */
 public interface ProcessorWrapper extends Configurable {
 
-    /** Takes the application's settings, by name; nothing is taken unless overridden. */
+    /** Receives the application's configuration. Does nothing by default. */
     @Override
     default void configure(Map<String, ?> configs) {}
 
     /**
-     * Returns what makes the processors of a node.
+     * Returns the supplier to use for a processor node.
      *
-     * @param processorName the node's name
-     * @param processorSupplier what would make them; its stores are those of the node, but for stores that are connected by name
-     * @return {@link #asWrapped} to leave all as it is; never null
+     * @param processorSupplier the original supplier; it declares the node's stores, except those connected by name
+     * @return never null; use {@link #asWrapped} to leave the processor unchanged
      */
     <
                     KIn extends @Nullable Object,
@@ -40,17 +39,16 @@ public interface ProcessorWrapper extends Configurable {
                     String processorName, ProcessorSupplier<KIn, VIn, KOut, VOut> processorSupplier);
 
     /**
-     * Returns what makes the processors of a node whose records keep their key.
+     * Returns the supplier to use for a fixed-key processor node.
      *
-     * @param processorName the node's name
-     * @param processorSupplier what would make them; its stores are those of the node, but for stores that are connected by name
-     * @return {@link #asWrappedFixedKey} to leave all as it is; never null
+     * @param processorSupplier the original supplier; it declares the node's stores, except those connected by name
+     * @return never null; use {@link #asWrappedFixedKey} to leave the processor unchanged
      */
     <KIn extends @Nullable Object, VIn extends @Nullable Object, VOut extends @Nullable Object>
             WrappedFixedKeyProcessorSupplier<KIn, VIn, VOut> wrapFixedKeyProcessorSupplier(
                     String processorName, FixedKeyProcessorSupplier<KIn, VIn, VOut> processorSupplier);
 
-    /** Returns a supplier of the same processors and stores. */
+    /** Returns a wrapped supplier that delegates to the given one for both processors and stores. */
     static <
                     KIn extends @Nullable Object,
                     VIn extends @Nullable Object,
@@ -72,7 +70,7 @@ public interface ProcessorWrapper extends Configurable {
         };
     }
 
-    /** Returns a supplier of the same fixed-key processors and stores. */
+    /** Returns a wrapped supplier that delegates to the given one for both processors and stores. */
     static <KIn extends @Nullable Object, VIn extends @Nullable Object, VOut extends @Nullable Object>
             WrappedFixedKeyProcessorSupplier<KIn, VIn, VOut> asWrappedFixedKey(
                     FixedKeyProcessorSupplier<KIn, VIn, VOut> processorSupplier) {

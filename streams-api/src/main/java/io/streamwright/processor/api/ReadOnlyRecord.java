@@ -3,12 +3,7 @@ package io.streamwright.processor.api;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A record to look at.
- *
- * @param <K> the key
- * @param <V> the value
- */
+/** A read-only view of a record. */
 public interface ReadOnlyRecord<K extends @Nullable Object, V extends @Nullable Object> {
 
     /** Returns the key. */

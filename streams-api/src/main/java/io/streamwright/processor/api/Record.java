@@ -7,30 +7,25 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a processor gets and forwards: key, value, timestamp and headers.
+ * The input and output of a processor: a key, a value, a timestamp and headers.
  *
- * <p>Immutable but for its headers, which belong to this record alone.
- *
- * @param <K> the key
- * @param <V> the value
+ * <p>Immutable except for its headers, which are not shared with other records.
  */
-@SuppressWarnings("JavaLangClash") // the peer's name: a file that uses it imports it, which hides java.lang.Record
+@SuppressWarnings("JavaLangClash") // named as in Kafka Streams; importing it shadows java.lang.Record
 public class Record<K extends @Nullable Object, V extends @Nullable Object> implements ReadOnlyRecord<K, V> {
 
     private final K key;
     private final V value;
     private final long timestamp;
 
-    /** Null while empty and never asked for: most records have no headers, and each operator creates a record. */
+    /** Allocated lazily, because most records have no headers and each operator creates a record. */
     private @Nullable Headers headers;
 
     /**
-     * Makes a record.
+     * Creates a record.
      *
-     * @param key the key
-     * @param value the value
      * @param timestamp milliseconds since the epoch
-     * @param headers copied; null makes empty ones
+     * @param headers the headers to copy, or null for none
      * @throws StreamsException if the timestamp is negative
      */
     public Record(K key, V value, long timestamp, @Nullable Headers headers) {
@@ -44,10 +39,8 @@ public class Record<K extends @Nullable Object, V extends @Nullable Object> impl
     }
 
     /**
-     * Makes a record without headers.
+     * Creates a record without headers.
      *
-     * @param key the key
-     * @param value the value
      * @param timestamp milliseconds since the epoch
      * @throws StreamsException if the timestamp is negative
      */
@@ -70,7 +63,7 @@ public class Record<K extends @Nullable Object, V extends @Nullable Object> impl
         return timestamp;
     }
 
-    /** Returns the headers, to look at or to change. */
+    /** Returns the headers, which are mutable. */
     @Override
     public Headers headers() {
         if (headers == null) {
@@ -79,18 +72,18 @@ public class Record<K extends @Nullable Object, V extends @Nullable Object> impl
         return headers;
     }
 
-    /** Returns a record that differs in the key; the headers are copied. */
+    /** Returns a copy with the given key. The headers are copied. */
     public <NewK extends @Nullable Object> Record<NewK, V> withKey(NewK key) {
         return new Record<>(key, value, timestamp, headers);
     }
 
-    /** Returns a record that differs in the value; the headers are copied. */
+    /** Returns a copy with the given value. The headers are copied. */
     public <NewV extends @Nullable Object> Record<K, NewV> withValue(NewV value) {
         return new Record<>(key, value, timestamp, headers);
     }
 
     /**
-     * Returns a record that differs in the timestamp; the headers are copied.
+     * Returns a copy with the given timestamp. The headers are copied.
      *
      * @param timestamp milliseconds since the epoch
      * @throws StreamsException if the timestamp is negative
@@ -99,7 +92,7 @@ public class Record<K extends @Nullable Object, V extends @Nullable Object> impl
         return new Record<>(key, value, timestamp, headers);
     }
 
-    /** Returns a record that differs in the headers, which are copied. */
+    /** Returns a copy of this record with a copy of the given headers. */
     public Record<K, V> withHeaders(Headers headers) {
         return new Record<>(key, value, timestamp, headers);
     }

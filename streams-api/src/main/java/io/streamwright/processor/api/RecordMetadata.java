@@ -1,6 +1,6 @@
 package io.streamwright.processor.api;
 
-/** Where the input record at work came from. Immutable. */
+/** The topic, partition and offset of an input record. */
 public interface RecordMetadata {
 
     /** Returns the input topic. */

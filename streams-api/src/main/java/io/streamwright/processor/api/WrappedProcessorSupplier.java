@@ -3,14 +3,10 @@ package io.streamwright.processor.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the processors that a {@link ProcessorWrapper} wants in the place of others (KIP-1112).
+ * The supplier that a {@link ProcessorWrapper} substitutes for the original one (KIP-1112).
  *
- * <p>It is asked for its {@link #stores}, not the supplier that it stands for: a wrapper that keeps the processors' stores returns them.
- *
- * @param <KIn> keys that the processors get
- * @param <VIn> values that they get
- * @param <KOut> keys that they forward
- * @param <VOut> values that they forward
+ * <p>The topology calls {@link #stores} only on this supplier, so it must return any stores of the original supplier
+ * that are still needed.
  */
 @FunctionalInterface
 public interface WrappedProcessorSupplier<

@@ -3,18 +3,18 @@ package io.streamwright.processor.assignment;
 import io.streamwright.processor.TaskId;
 import java.util.Map;
 
-/** What an assignor is told about an application: its tasks, and the processes that can run them (KIP-924). Immutable. */
+/** The immutable input of an assignor: the application's tasks and the processes that can run them (KIP-924). */
 public interface ApplicationState {
 
     /**
-     * Returns the processes, by id.
+     * Returns the state of each process.
      *
-     * @param computeTaskLags whether {@link KafkaStreamsState#lagFor} and what else speaks of lags will be asked; finding the lags
-     *     may take calls to the log
+     * @param computeTaskLags whether {@link KafkaStreamsState#lagFor} and the other lag methods are needed; computing
+     *     lags may require requests to the brokers
      */
     Map<ProcessId, KafkaStreamsState> kafkaStreamsStates(boolean computeTaskLags);
 
-    /** Returns the settings that concern assignment. */
+    /** Returns the task assignment configuration. */
     AssignmentConfigs assignmentConfigs();
 
     /** Returns all tasks, by id. */

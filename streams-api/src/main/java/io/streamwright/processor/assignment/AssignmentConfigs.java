@@ -7,7 +7,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of an application that concern assignment (KIP-924). Immutable. */
+/** The task assignment configuration of an application (KIP-924). */
 public class AssignmentConfigs {
 
     private final long acceptableRecoveryLag;
@@ -19,7 +19,7 @@ public class AssignmentConfigs {
     private final OptionalInt rackAwareNonOverlapCost;
     private final String rackAwareAssignmentStrategy;
 
-    /** Reads the settings of an application. */
+    /** Extracts the assignment configuration from the application's configuration. */
     public static AssignmentConfigs of(StreamsConfig configs) {
         return new AssignmentConfigs(
                 configs.getLong(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG),
@@ -37,13 +37,8 @@ public class AssignmentConfigs {
     }
 
     /**
-     * Takes settings without costs, and leaves racks out of account.
+     * Creates a configuration with the rack-aware strategy {@code none} and no costs.
      *
-     * @param acceptableRecoveryLag see {@link #acceptableRecoveryLag()}
-     * @param maxWarmupReplicas see {@link #maxWarmupReplicas()}
-     * @param numStandbyReplicas see {@link #numStandbyReplicas()}
-     * @param probingRebalanceIntervalMs see {@link #probingRebalanceIntervalMs()}
-     * @param rackAwareAssignmentTags see {@link #rackAwareAssignmentTags()}
      * @throws ConfigException if a value is not allowed
      */
     public AssignmentConfigs(
@@ -64,7 +59,7 @@ public class AssignmentConfigs {
     }
 
     /**
-     * Takes settings with costs.
+     * Creates a configuration with rack-aware costs.
      *
      * @throws ConfigException if a value is not allowed
      */
@@ -89,7 +84,7 @@ public class AssignmentConfigs {
     }
 
     /**
-     * Takes settings with or without costs.
+     * Creates a configuration with optional rack-aware costs.
      *
      * @throws ConfigException if a value is not allowed
      */
@@ -125,7 +120,7 @@ public class AssignmentConfigs {
         }
     }
 
-    /** Returns {@code acceptable.recovery.lag}: with how many records missing a process may take a task over. Records. */
+    /** Returns {@code acceptable.recovery.lag}: the maximum lag, in records, at which a process counts as caught up. */
     public long acceptableRecoveryLag() {
         return acceptableRecoveryLag;
     }
@@ -140,12 +135,14 @@ public class AssignmentConfigs {
         return numStandbyReplicas;
     }
 
-    /** Returns {@code probing.rebalance.interval.ms}: how long to wait until it is looked whether replicas have caught up. */
+    /**
+     * Returns {@code probing.rebalance.interval.ms}: the time between checks whether warm-up replicas have caught up.
+     */
     public long probingRebalanceIntervalMs() {
         return probingRebalanceIntervalMs;
     }
 
-    /** Returns {@code rack.aware.assignment.tags}: the tags by which a task and its standbys are to differ. */
+    /** Returns {@code rack.aware.assignment.tags}: the client tags across which a task's replicas are spread. */
     public List<String> rackAwareAssignmentTags() {
         return rackAwareAssignmentTags;
     }

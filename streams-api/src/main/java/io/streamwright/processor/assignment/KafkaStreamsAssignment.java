@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one process is to run (KIP-924).
+ * The tasks assigned to one process (KIP-924).
  *
- * <p>Owner: the assignor that made it; its tasks can be changed until it is returned.
+ * <p>Not thread-safe. The assignor may modify the tasks until it returns the assignment.
  */
 public class KafkaStreamsAssignment {
 
@@ -29,11 +29,9 @@ public class KafkaStreamsAssignment {
     }
 
     /**
-     * Gives tasks to a process.
+     * Creates an assignment with a copy of the given tasks.
      *
-     * @param processId the process
-     * @param assignment its tasks; copied
-     * @throws IllegalStateException if a task is there twice, active and standby
+     * @throws IllegalStateException if a task is both active and standby
      */
     public static KafkaStreamsAssignment of(ProcessId processId, Set<AssignedTask> assignment) {
         Map<TaskId, AssignedTask> tasks = new TreeMap<>();
@@ -47,26 +45,22 @@ public class KafkaStreamsAssignment {
         return new KafkaStreamsAssignment(processId, tasks, Optional.empty());
     }
 
-    /**
-     * Returns a copy that asks for the next assignment at a time.
-     *
-     * @param rebalanceDeadline when; a time that has passed asks for it at once
-     */
+    /** Returns a copy that requests a follow-up rebalance at the given time, or immediately if that is in the past. */
     public KafkaStreamsAssignment withFollowupRebalance(Instant rebalanceDeadline) {
         return new KafkaStreamsAssignment(processId, tasks, Optional.of(rebalanceDeadline));
     }
 
-    /** Returns the process. */
+    /** Returns the process id. */
     public ProcessId processId() {
         return processId;
     }
 
-    /** Returns a view of its tasks, by id, in order. */
+    /** Returns an unmodifiable view of the assigned tasks, sorted by id. */
     public Map<TaskId, AssignedTask> tasks() {
         return Collections.unmodifiableMap(tasks);
     }
 
-    /** Adds a task; one of the same id is replaced, whatever its type. */
+    /** Adds a task, replacing any active or standby task with the same id. */
     public void assignTask(AssignedTask newTask) {
         tasks.put(newTask.id(), newTask);
     }
@@ -76,7 +70,7 @@ public class KafkaStreamsAssignment {
         tasks.remove(removeTask.id());
     }
 
-    /** Returns when the next assignment is asked for, if it is. */
+    /** Returns the time of the requested follow-up rebalance, if any. */
     public Optional<Instant> followupRebalanceDeadline() {
         return followupRebalanceDeadline;
     }
@@ -89,24 +83,24 @@ public class KafkaStreamsAssignment {
                         .orElse("") + "}";
     }
 
-    /** A task, and whether it runs or follows. Immutable. */
+    /** A task id with its type, active or standby. */
     public static class AssignedTask {
 
         private final TaskId id;
         private final Type type;
 
-        /** Assigns a task. */
+        /** Creates an assigned task. */
         public AssignedTask(TaskId id, Type type) {
             this.id = id;
             this.type = type;
         }
 
-        /** Returns the task. */
+        /** Returns the task id. */
         public TaskId id() {
             return id;
         }
 
-        /** Returns whether it runs or follows. */
+        /** Returns whether the task is active or standby. */
         public Type type() {
             return type;
         }
@@ -127,11 +121,11 @@ public class KafkaStreamsAssignment {
             return id + " " + type;
         }
 
-        /** What a process does with a task. */
+        /** The role in which a task is assigned. */
         public enum Type {
-            /** It runs it. */
+            /** The task processes input. */
             ACTIVE,
-            /** It follows its changelogs, so as to run it at short notice. */
+            /** The task replicates state from the changelogs, for fast failover. */
             STANDBY
         }
     }

@@ -6,54 +6,54 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** What an assignor is told about one process, which is one {@code StreamsApp} (KIP-924). Immutable. */
+/** An assignor's immutable view of one process, that is, one {@code StreamsApp} instance (KIP-924). */
 public interface KafkaStreamsState {
 
-    /** Returns the process. */
+    /** Returns the process id. */
     ProcessId processId();
 
-    /** Returns how many workers it has; tasks are spread in proportion to them. */
+    /** Returns the number of worker threads. Tasks are distributed in proportion to it. */
     int numProcessingThreads();
 
-    /** Returns the names of its members of the group: one, which all its workers share. */
+    /** Returns the client ids of the process's group members. There is only one, shared by all workers. */
     SortedSet<String> consumerClientIds();
 
-    /** Returns the tasks that it ran before. */
+    /** Returns the tasks that were active on this process before the rebalance. */
     SortedSet<TaskId> previousActiveTasks();
 
-    /** Returns the tasks of which it kept a standby before, or has state on its disk. */
+    /** Returns the tasks for which this process had a standby before the rebalance, or has state on disk. */
     SortedSet<TaskId> previousStandbyTasks();
 
     /**
-     * Returns how many records the stores of a task lack here, summed over its changelogs: the whole changelogs, if there is nothing.
+     * Returns the task's lag on this process in records, summed over its changelogs. Without local state, this is the
+     * full length of the changelogs.
      *
-     * @param task a task with changelogs
-     * @throws UnsupportedOperationException if the state was asked for without lags
-     * @throws IllegalStateException if the application has no such task, or the task has no changelog
+     * @throws UnsupportedOperationException if task lags were not computed
+     * @throws IllegalStateException if the task is unknown or has no changelog
      */
     long lagFor(TaskId task);
 
     /**
-     * Returns the tasks with changelogs that a member had before, the one with the smallest lag first.
+     * Returns a member's previous tasks that have changelogs, in ascending order of lag.
      *
-     * @param consumerClientId one of {@link #consumerClientIds()}; another one has no tasks
-     * @throws UnsupportedOperationException if the state was asked for without lags
+     * @param consumerClientId one of {@link #consumerClientIds()}; any other id yields an empty set
+     * @throws UnsupportedOperationException if task lags were not computed
      */
     SortedSet<TaskId> prevTasksByLag(String consumerClientId);
 
     /**
-     * Returns what {@link #lagFor} says of each task with changelogs.
+     * Returns the result of {@link #lagFor} for each task that has changelogs.
      *
-     * @throws UnsupportedOperationException if the state was asked for without lags
+     * @throws UnsupportedOperationException if task lags were not computed
      */
     Map<TaskId, Long> statefulTasksToLagSums();
 
-    /** Returns where it takes requests, if it set {@code application.server}. */
+    /** Returns the endpoint configured as {@code application.server}, if any. */
     Optional<HostInfo> hostInfo();
 
-    /** Returns its tags: its settings that start with {@code client.tag.}, without that. */
+    /** Returns the properties that start with {@code client.tag.}, with the prefix removed. */
     Map<String, String> clientTags();
 
-    /** Returns its rack, if it set {@code client.rack}. */
+    /** Returns the configured {@code client.rack}, if any. */
     Optional<String> rackId();
 }

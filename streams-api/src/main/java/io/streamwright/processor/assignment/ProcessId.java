@@ -3,17 +3,17 @@ package io.streamwright.processor.assignment;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Names a process of an application (KIP-924). Immutable. */
+/** Identifies one instance of an application (KIP-924). */
 public class ProcessId implements Comparable<ProcessId> {
 
     private final UUID id;
 
-    /** Names a process by what stays the same while its state directory does. */
+    /** Creates a process id. A process keeps its UUID for as long as it keeps its state directory. */
     public ProcessId(UUID id) {
         this.id = id;
     }
 
-    /** Returns a name that no other process has. */
+    /** Returns a new random process id. */
     public static ProcessId randomProcessId() {
         return new ProcessId(UUID.randomUUID());
     }

@@ -22,20 +22,18 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Steps that assignors have in common (KIP-924). Thread-safe: holds nothing. */
+/** Building blocks for task assignors (KIP-924). */
 public final class TaskAssignmentUtils {
     private static final Logger LOG = LoggerFactory.getLogger(TaskAssignmentUtils.class);
 
     private TaskAssignmentUtils() {}
 
     /**
-     * Checks an answer. What is wrong is logged.
+     * Validates an assignment and logs the first error.
      *
-     * <p>A task that no process runs is not found here; the engine refuses such an answer all the same.
+     * <p>Unassigned tasks are not detected here, but the engine still rejects such an assignment.
      *
-     * @param applicationState the tasks and the processes
-     * @param taskAssignment the answer
-     * @return what was found first, or {@link AssignmentError#NONE}
+     * @return the first error found, or {@link AssignmentError#NONE}
      */
     public static AssignmentError validateTaskAssignment(
             ApplicationState applicationState, TaskAssignment taskAssignment) {
@@ -88,9 +86,8 @@ public final class TaskAssignmentUtils {
     }
 
     /**
-     * Returns what each process had before, as a new map that can be changed.
+     * Returns a new mutable map that assigns each process its previous tasks.
      *
-     * @param applicationState the tasks and the processes
      * @throws IllegalStateException if a process had a task both as active and as standby
      */
     public static Map<ProcessId, KafkaStreamsAssignment> identityAssignment(ApplicationState applicationState) {
@@ -105,12 +102,11 @@ public final class TaskAssignmentUtils {
     }
 
     /**
-     * Adds standbys: {@code num.standby.replicas} of each task with a changelog, never beside the task itself, on the least busy
-     * processes. With {@code rack.aware.assignment.tags}, first on processes whose tags are different from those of the task's other
-     * processes, as far as there are any (KIP-708).
+     * Adds {@code num.standby.replicas} standbys for each task with a changelog, on the least loaded processes that do
+     * not already host the task. With {@code rack.aware.assignment.tags}, it prefers processes whose tag values differ
+     * from those of the task's other hosts (KIP-708).
      *
-     * @param applicationState the tasks and the processes
-     * @param kafkaStreamsAssignments which process runs what; changed, and processes that are not in it are added
+     * @param kafkaStreamsAssignments modified in place; missing processes are added
      */
     public static void defaultStandbyTaskAssignment(
             ApplicationState applicationState, Map<ProcessId, KafkaStreamsAssignment> kafkaStreamsAssignments) {
@@ -118,15 +114,15 @@ public final class TaskAssignmentUtils {
     }
 
     /**
-     * Swaps active tasks between processes so that they cost the least: each partition that a process reads across racks, and each task
-     * that moves (KIP-925). Each process runs as many tasks as before; with the strategy {@code balance_subtopology} also its share of
-     * each sub-topology. Of answers that cost the same, the one that moves the fewest tasks is taken.
+     * Swaps active tasks between processes to minimize the combined cost of cross-rack reads and task moves (KIP-925).
+     * Each process keeps its task count and, with the strategy {@code balance_subtopology}, gets a proportional share
+     * of each sub-topology. Ties go to the assignment with the fewest moves.
      *
-     * <p>Nothing happens, and a warning says why, if the strategy is {@code none}, if a cost is neither configured nor given, or if the
-     * rack of a process or a partition is not known. Best called before standbys are placed: an active task does not move to its standby.
+     * <p>Does nothing if the strategy is {@code none}. Logs a warning and does nothing if a cost is unset or the rack
+     * of a process or partition is unknown. Call it before placing standbys, because an active task never moves to a
+     * process that hosts its standby.
      *
-     * @param optimizationParams which tasks may move, and the costs
-     * @param kafkaStreamsAssignments which process runs what; changed, and processes that are not in it are added
+     * @param kafkaStreamsAssignments modified in place; missing processes are added
      * @throws IllegalArgumentException if one of the tasks is not active on exactly one process; nothing was changed
      */
     public static void optimizeRackAwareActiveTasks(
@@ -139,12 +135,11 @@ public final class TaskAssignmentUtils {
     }
 
     /**
-     * Swaps standbys between processes, as {@link #optimizeRackAwareActiveTasks} does with active tasks; what counts are the changelogs
-     * that a standby reads. A standby never moves to where its task is, and with {@code rack.aware.assignment.tags} never to where the
-     * tags of the task's processes would be less different.
+     * Swaps standbys between processes like {@link #optimizeRackAwareActiveTasks}, counting only changelog traffic. A
+     * standby never moves to a process that already hosts the task, and no move reduces the task's spread across {@code
+     * rack.aware.assignment.tags}.
      *
-     * @param optimizationParams which tasks may move, and the costs
-     * @param kafkaStreamsAssignments which process runs what; changed, and processes that are not in it are added
+     * @param kafkaStreamsAssignments modified in place; missing processes are added
      */
     public static void optimizeRackAwareStandbyTasks(
             RackAwareOptimizationParams optimizationParams,
@@ -155,18 +150,11 @@ public final class TaskAssignmentUtils {
         }
     }
 
-    /** Decides whether a standby may move. Pure. */
+    /** Decides whether a standby task may move. Must have no side effects. */
     @FunctionalInterface
     public interface MoveStandbyTaskPredicate {
 
-        /**
-         * Returns whether a standby may move.
-         *
-         * @param source the process that has it
-         * @param destination the process that would get it
-         * @param taskId the task
-         * @param assignments what each process runs
-         */
+        /** Returns whether the standby may move from source to destination, given the current assignments. */
         boolean canMoveStandbyTask(
                 KafkaStreamsState source,
                 KafkaStreamsState destination,
@@ -174,7 +162,7 @@ public final class TaskAssignmentUtils {
                 Map<ProcessId, KafkaStreamsAssignment> assignments);
     }
 
-    /** Which tasks an optimisation may move, and what it weighs. Immutable; without anything else, all tasks and the configured costs. */
+    /** Immutable parameters of a rack-aware optimization: the tasks that may move, and the costs. */
     public static final class RackAwareOptimizationParams {
 
         private final ApplicationState applicationState;
@@ -196,7 +184,7 @@ public final class TaskAssignmentUtils {
             this.tasks = tasks;
         }
 
-        /** Lets all assigned tasks move, at the costs that are configured. */
+        /** Returns parameters that cover all assigned tasks and use the configured costs. */
         public static RackAwareOptimizationParams of(ApplicationState applicationState) {
             AssignmentConfigs configs = applicationState.assignmentConfigs();
             return new RackAwareOptimizationParams(
@@ -207,12 +195,12 @@ public final class TaskAssignmentUtils {
                     Collections.emptySortedSet());
         }
 
-        /** Lets tasks with stores move only. */
+        /** Returns a copy that moves only stateful tasks. */
         public RackAwareOptimizationParams forStatefulTasks() {
             return forTasks(tasks(TaskInfo::isStateful));
         }
 
-        /** Lets tasks without stores move only. */
+        /** Returns a copy that moves only stateless tasks. */
         public RackAwareOptimizationParams forStatelessTasks() {
             return forTasks(tasks(task -> !task.isStateful()));
         }
@@ -224,7 +212,7 @@ public final class TaskAssignmentUtils {
                     .collect(Collectors.toCollection(TreeSet::new));
         }
 
-        /** Lets these tasks move only. */
+        /** Returns a copy that moves only the given tasks. */
         public RackAwareOptimizationParams forTasks(SortedSet<TaskId> tasksToOptimize) {
             return new RackAwareOptimizationParams(
                     applicationState,
@@ -234,13 +222,13 @@ public final class TaskAssignmentUtils {
                     Collections.unmodifiableSortedSet(new TreeSet<>(tasksToOptimize)));
         }
 
-        /** Weighs a partition that is read across racks, whatever is configured. */
+        /** Returns a copy that overrides the cost of reading a partition across racks. */
         public RackAwareOptimizationParams withTrafficCostOverride(int trafficCostOverride) {
             return new RackAwareOptimizationParams(
                     applicationState, OptionalInt.of(trafficCostOverride), nonOverlapCost, isAll, tasks);
         }
 
-        /** Weighs a task that moves, whatever is configured. */
+        /** Returns a copy that overrides the cost of moving a task. */
         public RackAwareOptimizationParams withNonOverlapCostOverride(int nonOverlapCostOverride) {
             return new RackAwareOptimizationParams(
                     applicationState, trafficCost, OptionalInt.of(nonOverlapCostOverride), isAll, tasks);

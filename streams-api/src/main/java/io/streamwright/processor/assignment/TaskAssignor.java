@@ -8,59 +8,58 @@ import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.GroupSubscrip
 import org.apache.kafka.common.Configurable;
 
 /**
- * Decides which process runs which task (KIP-924). Set as {@code task.assignor.class}; the class needs a constructor without
- * arguments.
+ * Assigns tasks to processes (KIP-924). Set it with {@code task.assignor.class}; the class needs a no-argument
+ * constructor.
  *
- * <p>It is asked whenever processes come or go, when a follow-up that it asked for is due, and when partitions are added, on one
- * process and by one thread at a time. It may be a new object each time.
+ * <p>It is called when processes join or leave, when a follow-up rebalance is due, and when partitions are added. It
+ * runs on one process, on one thread at a time, and may be instantiated again for each rebalance.
  */
 public interface TaskAssignor extends Configurable {
 
     /**
-     * Assigns all tasks. What is returned is checked with {@link TaskAssignmentUtils#validateTaskAssignment}; an answer that fails, one
-     * that leaves a task without a process, and an exception fail the assignment.
+     * Assigns all tasks. The assignment fails if this method throws, leaves a task unassigned, or returns a result that
+     * {@link TaskAssignmentUtils#validateTaskAssignment} rejects.
      *
-     * @param applicationState the tasks and the processes
-     * @return one assignment for each process, even where it has no tasks
+     * @return one assignment for each process, including processes without tasks
      */
     TaskAssignment assign(ApplicationState applicationState);
 
     /**
-     * Is told what became of the answer, before it takes effect.
+     * Called after the assignment has been validated and before it takes effect.
      *
-     * @param assignment what each member of the group gets; nothing, if there was an error
-     * @param subscription what each member had asked for
-     * @param error what was wrong with the answer, or {@link AssignmentError#NONE}
+     * @param assignment the assignment of each group member; empty if there was an error
+     * @param subscription the subscription of each group member
+     * @param error the validation error, or {@link AssignmentError#NONE}
      */
     default void onAssignmentComputed(
             GroupAssignment assignment, GroupSubscription subscription, AssignmentError error) {}
 
-    /** Takes the settings of the application; called once, first. */
+    /** Receives the application's configuration. Called once, before any other method. */
     @Override
     default void configure(Map<String, ?> configs) {}
 
-    /** What can be wrong with an answer. */
+    /** The result of validating an assignment. */
     enum AssignmentError {
-        /** Nothing. */
+        /** The assignment is valid. */
         NONE,
-        /** Two processes are to run the same task. */
+        /** A task is active on more than one process. */
         ACTIVE_TASK_ASSIGNED_MULTIPLE_TIMES,
         /** A task without stores has a standby. */
         INVALID_STANDBY_TASK,
-        /** A process has no assignment, not even one without tasks. */
+        /** A process is missing from the assignment. Even a process without tasks needs an entry. */
         MISSING_PROCESS_ID,
-        /** A process has an assignment that does not belong to the application. */
+        /** The assignment contains an unknown process. */
         UNKNOWN_PROCESS_ID,
-        /** A task is assigned that the application does not have. */
+        /** The assignment contains an unknown task. */
         UNKNOWN_TASK_ID
     }
 
-    /** The answer of an assignor. Immutable. */
+    /** The result of an assignor: the assignments of all processes. */
     class TaskAssignment {
 
         private final List<KafkaStreamsAssignment> assignment;
 
-        /** Takes one assignment for each process; copied. */
+        /** Copies the given collection, which has one assignment for each process. */
         public TaskAssignment(Collection<KafkaStreamsAssignment> assignment) {
             this.assignment = List.copyOf(assignment);
         }

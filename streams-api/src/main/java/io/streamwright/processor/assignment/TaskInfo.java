@@ -3,18 +3,18 @@ package io.streamwright.processor.assignment;
 import io.streamwright.processor.TaskId;
 import java.util.Set;
 
-/** What an assignor is told about one task (KIP-924). Immutable. */
+/** An assignor's immutable view of one task (KIP-924). */
 public interface TaskInfo {
 
-    /** Returns the task. */
+    /** Returns the task id. */
     TaskId id();
 
-    /** Returns whether it has stores, whether they have changelogs or not. */
+    /** Returns whether the task has stores, with or without changelogs. */
     boolean isStateful();
 
     /** Returns the names of its stores. */
     Set<String> stateStoreNames();
 
-    /** Returns the partitions that it reads, and those of its changelogs. */
+    /** Returns the task's source and changelog partitions. */
     Set<TaskTopicPartition> topicPartitions();
 }

@@ -4,16 +4,16 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** A partition that a task reads or restores from (KIP-924). Immutable. */
+/** A source or changelog partition of a task (KIP-924). */
 public interface TaskTopicPartition {
 
     /** Returns the partition. */
     TopicPartition topicPartition();
 
-    /** Returns whether the task processes it. */
+    /** Returns whether the partition is an input of the task. */
     boolean isSource();
 
-    /** Returns whether a store is restored from it; a source can be that as well. */
+    /** Returns whether a store is restored from the partition, which may also be a source. */
     boolean isChangelog();
 
     /** Returns the racks that have a replica of it; empty if they are not known. */

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the answers of the house's assignors have in common. Thread-safe: holds nothing. */
+/** Steps that the built-in assignors share when they build an assignment. */
 final class Answers {
-    /** A task without stores moves for nothing, so it goes where the least traffic is. */
+    /** Moving a stateless task is free, so only cross-rack traffic determines its placement. */
     private static final int TRAFFIC_COST_WITHOUT_STATE = 1;
 
     private static final int NON_OVERLAP_COST_WITHOUT_STATE = 0;
@@ -26,7 +26,7 @@ final class Answers {
 
     private Answers() {}
 
-    /** Returns an assignment for each process, with the tasks that run there. */
+    /** Converts a map from active task to process into one assignment for each process. */
     static Map<ProcessId, KafkaStreamsAssignment> of(ApplicationState application, Map<TaskId, ProcessId> homes) {
         Map<ProcessId, KafkaStreamsAssignment> assignments = new TreeMap<>();
         StandbyPlacement.addMissing(application, assignments);
@@ -37,7 +37,7 @@ final class Answers {
         return assignments;
     }
 
-    /** Returns whether racks are to be taken into account. */
+    /** Returns whether a rack-aware strategy is configured. */
     static boolean minimisesTraffic(ApplicationState application) {
         return !application
                 .assignmentConfigs()
@@ -45,7 +45,7 @@ final class Answers {
                 .equals(StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_NONE);
     }
 
-    /** Returns which tasks have no stores, and what counts for them. */
+    /** Returns the rack-aware optimization parameters for stateless tasks. */
     static RackAwareOptimizationParams costsWithoutState(ApplicationState application) {
         return RackAwareOptimizationParams.of(application)
                 .forStatelessTasks()
@@ -54,10 +54,10 @@ final class Answers {
     }
 
     /**
-     * Places standbys: where they are, then evenly, then with less traffic across racks if that is wanted. What saves traffic can open a
-     * way to balance, so both are repeated.
+     * Places standbys, preferring their previous hosts, then balances them and optionally reduces cross-rack traffic.
+     * The last two steps repeat, because a move that saves traffic can allow further balancing.
      *
-     * @param costs what to weigh racks by; null to leave them out of account
+     * @param costs the rack-aware costs, or null to ignore racks
      */
     static void placeStandbys(
             StandbyPlacement placement,
@@ -76,7 +76,7 @@ final class Answers {
         }
     }
 
-    /** Returns the answer; the follow-up, if there is to be one, is asked for by the first process. */
+    /** Builds the final assignment. A follow-up rebalance, if any, is requested through the first process. */
     static TaskAssignment answer(Map<ProcessId, KafkaStreamsAssignment> assignments, @Nullable Instant followUp) {
         Map<ProcessId, KafkaStreamsAssignment> answer = new TreeMap<>(assignments);
         if (followUp != null) {

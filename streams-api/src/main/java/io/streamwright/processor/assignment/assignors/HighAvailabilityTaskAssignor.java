@@ -20,37 +20,35 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Keeps tasks running while their state moves: the default (KIP-441).
+ * The default assignor, which keeps tasks running while their state is copied to a new process (KIP-441).
  *
- * <p>It first finds where each task is to be in the end: where it is, but for the moves that balance the load, and those that save traffic
- * across racks. A task whose target lacks more than {@code acceptable.recovery.lag} records stays with a process that has them, and its
- * target gets a warm-up, which is a standby for the time being; of these there are {@code max.warmup.replicas} at a time. As long as a task
- * is not where it is to be, the next assignment is asked for after {@code probing.rebalance.interval.ms}. If no process has the records, the
- * task goes to its target at once.
+ * <p>It first computes a target process for each task, moving tasks only to balance load or reduce cross-rack traffic.
+ * If the target lags by more than {@code acceptable.recovery.lag} records, the task runs on a caught-up process and the
+ * target gets a warm-up replica, which is a temporary standby. There are at most {@code max.warmup.replicas} at a time.
+ * If no process is caught up, the task moves to its target immediately, unless its previous owner lags less. Until all
+ * tasks are at their targets, a follow-up rebalance is requested after {@code probing.rebalance.interval.ms}.
  *
- * <p>Standbys, {@code num.standby.replicas} of each task, stay where they are as far as load, tags and racks allow.
+ * <p>The {@code num.standby.replicas} standbys of a task stay in place as far as load, tags and racks allow.
  *
- * <p>Once every task is at its target and everybody has caught up, tasks run where they ran. Where {@code rack.aware.assignment.tags} are to
- * differ, a standby may move once or twice more; then the same processes get the same tasks again.
- *
- * <p>Thread-safe: nothing changes.
+ * <p>The assignment is stable once all tasks are at their targets and all replicas have caught up. With {@code
+ * rack.aware.assignment.tags}, a standby may first move once or twice more.
  */
 public class HighAvailabilityTaskAssignor implements TaskAssignor {
 
-    /** What a partition that is read across racks costs, if it is not configured. */
+    /** The default cost of reading a partition across racks. */
     public static final int DEFAULT_HIGH_AVAILABILITY_TRAFFIC_COST = 10;
 
-    /** What a task that moves costs, if it is not configured. */
+    /** The default cost of moving a task. */
     public static final int DEFAULT_HIGH_AVAILABILITY_NON_OVERLAP_COST = 1;
 
     private final Clock clock;
 
-    /** Makes an assignor that follows up by the wall clock. */
+    /** Creates an assignor that schedules probing rebalances by the system clock. */
     public HighAvailabilityTaskAssignor() {
         this(Clock.systemUTC());
     }
 
-    /** Makes an assignor that follows up by a clock. */
+    /** Creates an assignor that schedules probing rebalances by the given clock. */
     public HighAvailabilityTaskAssignor(Clock clock) {
         this.clock = clock;
     }
@@ -73,7 +71,7 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
                 assignments, waiting.isEmpty() ? null : clock.instant().plusMillis(waitMs));
     }
 
-    /** Finds where each task is to be: first those whose state would have to move, then the others around them. */
+    /** Computes each task's target process. Tasks with changelogs go first, because they are expensive to move. */
     private static Map<TaskId, ProcessId> targets(ApplicationState application, ReplicaLags lags, ProcessLoads loads) {
         ActivePlacement placement = new ActivePlacement(loads, lags::distance);
         Map<TaskId, ProcessId> targets = new TreeMap<>();
@@ -98,7 +96,7 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
         return targets;
     }
 
-    /** Finds where each task is until it can be where it is to be. */
+    /** Chooses the process that runs each task until its target has caught up. */
     private static Map<TaskId, ProcessId> homes(
             ApplicationState application, ReplicaLags lags, Map<TaskId, ProcessId> targets) {
         ProcessLoads loads = new ProcessLoads(application.kafkaStreamsStates(false));
@@ -111,7 +109,7 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
         return homes;
     }
 
-    /** Counts each task at its target, so that standbys need not move when it gets there. */
+    /** Places standbys by the loads of the target assignment, so they need not move when active tasks do. */
     private static void placeStandbys(
             ApplicationState application,
             ReplicaLags lags,
@@ -123,7 +121,7 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
                 Answers.minimisesTraffic(application) ? costs(application) : null);
     }
 
-    /** Gives a standby to targets that have none, those first that lack the least. */
+    /** Assigns warm-up replicas to targets that have no standby of their task, smallest lag first. */
     private static void warmUp(
             ApplicationState application,
             ReplicaLags lags,

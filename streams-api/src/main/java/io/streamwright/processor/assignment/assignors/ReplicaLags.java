@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** How much of each task each process has. Immutable. */
+/** The changelog lag of each task on each process. */
 final class ReplicaLags {
-    /** Distance of a standby to a process where nothing of it would be lost if it did not go there. */
+    /** The standby distance of a process that has no state worth keeping for the task. */
     private static final long NOTHING_TO_KEEP = 3;
 
     private final Map<ProcessId, KafkaStreamsState> processes;
@@ -45,7 +45,7 @@ final class ReplicaLags {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns who had tasks, and is up to date with them; or nobody else is. */
+    /** Returns the previous owner of each task, unless it lags while another process is caught up. */
     Map<TaskId, ProcessId> homesToKeep(Set<TaskId> wanted) {
         Map<TaskId, ProcessId> homes = new TreeMap<>();
         processes.forEach((process, state) -> state.previousActiveTasks().stream()
@@ -57,10 +57,11 @@ final class ReplicaLags {
     }
 
     /**
-     * Returns where a task runs until it can move to its target, which is at once if it has no changelog: where it is up to date, or else where it was, if there is more of it than
-     * at the target.
+     * Returns the process that runs a task for now. This is the target if it is caught up or the task has no changelog.
+     * Otherwise it is, in order of preference, a caught-up process, a previous owner that lags less than the target, or
+     * the target.
      *
-     * @param byLoad which process is rather to be chosen, of several that are up to date
+     * @param byLoad breaks ties between caught-up processes
      */
     ProcessId homeFor(TaskId task, ProcessId target, Comparator<ProcessId> byLoad) {
         if (!hasChangelog(task) || isCaughtUp(task, target)) {
@@ -91,7 +92,10 @@ final class ReplicaLags {
         return distance(task, process) == 0;
     }
 
-    /** Returns 0 if a process can run a task at once, else how many records it lacks. Tasks without changelogs run anywhere. */
+    /**
+     * Returns the lag in records, or 0 if it is acceptable. For a task without changelogs, returns 0 for its previous
+     * owner and 1 for any other process.
+     */
     long distance(TaskId task, ProcessId process) {
         if (!hasChangelog(task)) {
             return had(task, process) ? 0 : 1;
@@ -100,7 +104,10 @@ final class ReplicaLags {
         return lag <= acceptableLag ? 0 : lag;
     }
 
-    /** Returns how much a standby belongs to a process: it stays rather than goes to where the task was, and both rather than anew. */
+    /**
+     * Ranks a process as the host of a standby, lowest first: a caught-up previous standby, a caught-up previous owner,
+     * either of them lagging, any other process.
+     */
     long distanceOfStandby(TaskId task, ProcessId process) {
         boolean followed = stateOf(process).previousStandbyTasks().contains(task);
         if (isCaughtUp(task, process)) {

@@ -19,33 +19,31 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Leaves tasks where they were as far as the load stays balanced, and does not wait for state: a task that moves is restored where it
- * comes to (KIP-924).
+ * Keeps tasks on their previous processes as far as load balance allows (KIP-924).
  *
- * <p>It looks at no lags. Standbys and racks are taken into account as they are configured.
- *
- * <p>Thread-safe: nothing changes.
+ * <p>It ignores lags and uses no warm-up replicas: a moved task restores its state on the new process. Standby and rack
+ * settings apply.
  */
 public class StickyTaskAssignor implements TaskAssignor {
 
-    /** What a partition that is read across racks costs, if it is not configured. */
+    /** The default cost of reading a partition across racks. */
     public static final int DEFAULT_STICKY_TRAFFIC_COST = 1;
 
-    /** What a task that moves costs, if it is not configured. */
+    /** The default cost of moving a task. */
     public static final int DEFAULT_STICKY_NON_OVERLAP_COST = 10;
 
     private final boolean mustPreserveActiveTaskAssignment;
 
-    /** Makes an assignor that balances. */
+    /** Creates an assignor that moves tasks to balance the load. */
     public StickyTaskAssignor() {
         this(false);
     }
 
     /**
-     * Makes an assignor.
+     * Creates an assignor.
      *
-     * @param mustPreserveActiveTaskAssignment whether every task stays where it ran, balanced or not; the next assignment is then asked
-     *     for at once
+     * @param mustPreserveActiveTaskAssignment whether to keep all active tasks in place regardless of balance, and
+     *     request an immediate follow-up rebalance
      */
     public StickyTaskAssignor(boolean mustPreserveActiveTaskAssignment) {
         this.mustPreserveActiveTaskAssignment = mustPreserveActiveTaskAssignment;
@@ -83,7 +81,7 @@ public class StickyTaskAssignor implements TaskAssignor {
                 .withNonOverlapCostOverride(configs.rackAwareNonOverlapCost().orElse(DEFAULT_STICKY_NON_OVERLAP_COST));
     }
 
-    /** What processes had before. Immutable. */
+    /** The assignment before this rebalance. */
     private static final class Previous {
         private static final long STANDBY = 2;
         private static final long FAR = 3;
@@ -107,7 +105,7 @@ public class StickyTaskAssignor implements TaskAssignor {
             return tasks.stream().filter(task -> !owned.contains(task)).toList();
         }
 
-        /** A task that is moved from where it ran loses more than a standby that does not become the task. */
+        /** Ranks a process for an active task. Leaving the previous owner costs more than passing over a standby. */
         private long distance(TaskId task, ProcessId process) {
             KafkaStreamsState state = processes.get(process);
             if (state == null) {
@@ -118,7 +116,7 @@ public class StickyTaskAssignor implements TaskAssignor {
                     : state.previousStandbyTasks().contains(task) ? STANDBY : FAR;
         }
 
-        /** A standby stays where it was before it goes to where the task was. */
+        /** Ranks a process for a standby, preferring a previous standby host to the previous active owner. */
         private long distanceOfStandby(TaskId task, ProcessId process) {
             long distance = distance(task, process);
             return distance == FAR ? FAR : STANDBY - distance;

@@ -1,4 +1,4 @@
-/** The assignors of the house (KIP-924). They are asked by one thread at a time, and may use {@code placement}. */
+/** The built-in task assignors (KIP-924). Called by one thread at a time. May use {@code placement}. */
 @NullMarked
 package io.streamwright.processor.assignment.assignors;
 
