@@ -5,12 +5,9 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The aggregate of a session with headers (KIP-1271). As immutable as the aggregate and the headers are: a serializer may add to the
- * headers when the aggregate is stored.
+ * A session aggregate with headers (KIP-1271).
  *
- * <p>Owner: whoever has it; what it holds is not copied.
- *
- * @param <AGG> the aggregate
+ * <p>Not thread-safe: the contents are not copied, and a serializer may add headers when the aggregate is stored.
  */
 public final class AggregationWithHeaders<AGG extends @Nullable Object> {
 
@@ -22,29 +19,18 @@ public final class AggregationWithHeaders<AGG extends @Nullable Object> {
         this.headers = Objects.requireNonNull(headers, "headers must not be null");
     }
 
-    /**
-     * Puts an aggregate with headers.
-     *
-     * @param aggregation the aggregate
-     * @param headers kept as they are, not copied
-     * @return null if the aggregate is null, as a store then has no session
-     */
+    /** Pairs an aggregate with headers, which are not copied. Returns null if the aggregate is null. */
     public static <AGG> @Nullable AggregationWithHeaders<AGG> make(@Nullable AGG aggregation, Headers headers) {
         return aggregation == null ? null : new AggregationWithHeaders<>(aggregation, headers);
     }
 
-    /**
-     * Puts an aggregate, or a deletion, with headers.
-     *
-     * @param aggregation the aggregate; null for a deletion
-     * @param headers kept as they are, not copied
-     */
+    /** Pairs an aggregate, or null for a deletion, with headers. The headers are not copied. */
     public static <AGG extends @Nullable Object> AggregationWithHeaders<AGG> makeAllowNullable(
             AGG aggregation, Headers headers) {
         return new AggregationWithHeaders<>(aggregation, headers);
     }
 
-    /** Returns the aggregate of what was put together; null if that is null or has no aggregate. */
+    /** Returns the wrapped aggregate, or null if the argument or its aggregate is null. */
     public static <AGG extends @Nullable Object> @Nullable AGG getAggregationOrNull(
             @Nullable AggregationWithHeaders<AGG> aggregationWithHeaders) {
         return aggregationWithHeaders == null ? null : aggregationWithHeaders.aggregation;

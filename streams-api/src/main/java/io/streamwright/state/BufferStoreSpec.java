@@ -7,7 +7,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is asked of a buffer in which updates of a table wait for their time; what the engine builds it from. Immutable.
+ * The specification of a suppression buffer, which holds table updates until they are due.
  *
  * @param name the store's name
  * @param keySerde null: the configured default
@@ -25,7 +25,7 @@ public record BufferStoreSpec<K, V>(
         Map<String, String> logConfig)
         implements StoreSpec<BufferStoreSpec<K, V>> {
 
-    /** Copies the settings of the changelog. */
+    /** Validates the specification and copies the changelog configuration. */
     public BufferStoreSpec {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("a store needs a name, got an empty one");
@@ -33,7 +33,7 @@ public record BufferStoreSpec<K, V>(
         logConfig = loggingEnabled ? Map.copyOf(logConfig) : Map.of();
     }
 
-    /** Returns a builder of what is asked for. */
+    /** Returns a store builder for this specification. */
     public SpecifiedStoreBuilder<StateStore> builder() {
         return new StoreSpecBuilder<BufferStoreSpec<K, V>, StateStore>(
                 this, spec -> StoreProvider.installed().buffer(spec));
@@ -59,7 +59,7 @@ public record BufferStoreSpec<K, V>(
         return new BufferStoreSpec<>(name, keySerde, valueSerde, false, Map.of());
     }
 
-    /** Returns the same: what waits is passed on by time alone. */
+    /** Returns this specification unchanged, because caching does not apply to buffers. */
     @Override
     public BufferStoreSpec<K, V> withCaching(boolean enabled) {
         return this;

@@ -4,20 +4,20 @@ import io.streamwright.DslStoreFormat;
 import io.streamwright.kstream.EmitStrategy;
 
 /**
- * The kinds of stores of the house, for {@code dsl.store.suppliers.class} (KIP-954). Thread-safe: holds nothing.
+ * The built-in store types for {@code dsl.store.suppliers.class} (KIP-954).
  *
- * <p>A store of an operator is of the kind that its {@link io.streamwright.kstream.Materialized} or
- * {@link io.streamwright.kstream.StreamJoined} chooses, by a supplier or by a kind; otherwise of the kind that the settings of the
- * topology name; otherwise of the kind that the settings of the application name; otherwise it is on disk.
+ * <p>An operator's store type comes from, in order of precedence: the supplier or type in its {@link
+ * io.streamwright.kstream.Materialized} or {@link io.streamwright.kstream.StreamJoined}, the topology's configuration,
+ * and the application's configuration. The default is RocksDB.
  */
 public class BuiltInDslStoreSuppliers {
-    /** Stores on disk. */
+    /** Supplies persistent RocksDB stores. */
     public static final DslStoreSuppliers ROCKS_DB = new RocksDBDslStoreSuppliers();
 
-    /** Stores in memory. */
+    /** Supplies in-memory stores. */
     public static final DslStoreSuppliers IN_MEMORY = new InMemoryDslStoreSuppliers();
 
-    /** There is nothing to make one for: see the constants and the classes inside. */
+    /** Instances have no use; see the constants and nested classes. */
     public BuiltInDslStoreSuppliers() {}
 
     private static BuiltInWindowStore windows(StoreLocation location, DslWindowParams params) {
@@ -44,10 +44,10 @@ public class BuiltInDslStoreSuppliers {
         return strategy.type() == EmitStrategy.StrategyType.ON_WINDOW_CLOSE;
     }
 
-    /** On disk, in RocksDB. Thread-safe: holds nothing. */
+    /** Supplies persistent RocksDB stores. */
     public static class RocksDBDslStoreSuppliers implements DslStoreSuppliers {
 
-        /** For settings that name the class. */
+        /** Creates the suppliers. Public so that the class can be named in the configuration. */
         public RocksDBDslStoreSuppliers() {}
 
         @Override
@@ -72,10 +72,13 @@ public class BuiltInDslStoreSuppliers {
         }
     }
 
-    /** In memory; restored from the changelog when a task starts. Keeps no headers, whatever the format. Thread-safe: holds nothing. */
+    /**
+     * Supplies in-memory stores, which are restored from the changelog when a task starts. They store no headers,
+     * regardless of the requested format.
+     */
     public static class InMemoryDslStoreSuppliers implements DslStoreSuppliers {
 
-        /** For settings that name the class. */
+        /** Creates the suppliers. Public so that the class can be named in the configuration. */
         public InMemoryDslStoreSuppliers() {}
 
         @Override

@@ -2,29 +2,25 @@ package io.streamwright.state;
 
 import org.apache.kafka.common.utils.Bytes;
 
-/** Asks for one of the house's stores, and says that it keeps headers. */
+/** Wraps a built-in store supplier to mark it as storing headers. */
 public sealed interface BuiltInHeadersStore extends HeadersBytesStoreSupplier {
 
-    /**
-     * Returns what is asked of the store itself: a builder knows what it keeps.
-     *
-     * @param supplier of the house or of the program
-     */
+    /** Removes the headers wrapper from a supplier, if present. Store builders track the format themselves. */
     static KeyValueBytesStoreSupplier store(KeyValueBytesStoreSupplier supplier) {
         return supplier instanceof KeyValue keeping ? keeping.store : supplier;
     }
 
-    /** The same for a window store. */
+    /** Removes the headers wrapper from a window store supplier, if present. */
     static WindowBytesStoreSupplier store(WindowBytesStoreSupplier supplier) {
         return supplier instanceof Window keeping ? keeping.store : supplier;
     }
 
-    /** The same for a session store. */
+    /** Removes the headers wrapper from a session store supplier, if present. */
     static SessionBytesStoreSupplier store(SessionBytesStoreSupplier supplier) {
         return supplier instanceof Session keeping ? keeping.store : supplier;
     }
 
-    /** For a key-value store. Immutable. */
+    /** Supplies a key-value store with headers. */
     record KeyValue(BuiltInKeyValueStore store) implements BuiltInHeadersStore, KeyValueBytesStoreSupplier {
         @Override
         public String name() {
@@ -42,7 +38,7 @@ public sealed interface BuiltInHeadersStore extends HeadersBytesStoreSupplier {
         }
     }
 
-    /** For a window store. Immutable. */
+    /** Supplies a window store with headers. */
     record Window(BuiltInWindowStore store) implements BuiltInHeadersStore, WindowBytesStoreSupplier {
         @Override
         public String name() {
@@ -80,7 +76,7 @@ public sealed interface BuiltInHeadersStore extends HeadersBytesStoreSupplier {
         }
     }
 
-    /** For a session store. Immutable. */
+    /** Supplies a session store with headers. */
     record Session(BuiltInSessionStore store) implements BuiltInHeadersStore, SessionBytesStoreSupplier {
         @Override
         public String name() {

@@ -3,22 +3,20 @@ package io.streamwright.state;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Asks for one of the house's key-value stores. Immutable.
+ * Supplies a built-in key-value store.
  *
- * @param name the store's name
- * @param location where its content lies
- * @param rowsByTime whether it also finds values with timestamps in the order of time, see
- *     {@link io.streamwright.topology.RowsByTime}
+ * @param rowsByTime whether timestamped values are also indexed by time, see {@link
+ *     io.streamwright.topology.RowsByTime}
  */
 public record BuiltInKeyValueStore(String name, StoreLocation location, boolean rowsByTime)
         implements KeyValueBytesStoreSupplier {
 
-    /** A store that finds values by key alone. */
+    /** Creates a supplier without a time index. */
     BuiltInKeyValueStore(String name, StoreLocation location) {
         this(name, location, false);
     }
 
-    /** Returns the same, for a store that also finds values in the order of time. */
+    /** Returns a copy whose store also indexes values by timestamp. */
     public BuiltInKeyValueStore withRowsByTime() {
         return new BuiltInKeyValueStore(name, location, true);
     }

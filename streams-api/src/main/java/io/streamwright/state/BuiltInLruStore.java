@@ -3,14 +3,13 @@ package io.streamwright.state;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Asks for one of the house's key-value stores in memory that keeps the entries that were used last. Immutable.
+ * Supplies a built-in in-memory key-value store that evicts the least recently used entry.
  *
- * @param name the store's name
- * @param maxEntries how many it keeps; 0 or more
+ * @param maxEntries the capacity; not negative
  */
 public record BuiltInLruStore(String name, int maxEntries) implements KeyValueBytesStoreSupplier {
 
-    /** Checks the number. */
+    /** Rejects a negative capacity. */
     public BuiltInLruStore {
         if (maxEntries < 0) {
             throw new IllegalArgumentException(

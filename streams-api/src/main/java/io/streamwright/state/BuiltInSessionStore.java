@@ -3,19 +3,16 @@ package io.streamwright.state;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Asks for one of the house's session stores. Immutable.
+ * Supplies a built-in session store.
  *
- * @param name the store's name
- * @param location where its content lies
  * @param retentionPeriod how long sessions are kept after their end, in ms of stream time
- * @param timeOrdered whether entries lie in the order of time too, so that not only those of one key are found fast, but also all
- *     sessions that end in a time
+ * @param timeOrdered whether sessions are indexed by end time as well as by key, for fast time-range scans
  */
 public record BuiltInSessionStore(String name, StoreLocation location, long retentionPeriod, boolean timeOrdered)
         implements SessionBytesStoreSupplier {
     private static final long MIN_SEGMENT_INTERVAL_MS = 60_000;
 
-    /** Checks the retention. */
+    /** Rejects a negative retention period. */
     public BuiltInSessionStore {
         if (retentionPeriod < 0) {
             throw new IllegalArgumentException(

@@ -3,19 +3,17 @@ package io.streamwright.state;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Asks for one of the house's versioned stores. Immutable.
+ * Supplies a built-in versioned store.
  *
- * @param name the store's name
- * @param location where its content lies
- * @param historyRetentionMs how long older versions are kept, in ms of stream time
- * @param segmentIntervalMs in what steps of stream time older versions are let go, in ms
+ * @param historyRetentionMs how long older versions are kept, in stream time
+ * @param segmentIntervalMs the granularity with which older versions expire, in stream time
  */
 public record BuiltInVersionedStore(
         String name, StoreLocation location, long historyRetentionMs, long segmentIntervalMs)
         implements VersionedBytesStoreSupplier {
     private static final long MIN_SEGMENT_INTERVAL_MS = 2_000;
 
-    /** How many steps a retention is divided into: the longer it is, the finer. */
+    /** The default number of segments, which grows with the history retention. */
     private enum Steps {
         UP_TO_A_MINUTE(60_000, 3),
         UP_TO_FIVE_MINUTES(300_000, 5),
@@ -31,7 +29,7 @@ public record BuiltInVersionedStore(
         }
     }
 
-    /** Checks the times. */
+    /** Rejects a negative history retention and a segment interval below 1 ms. */
     public BuiltInVersionedStore {
         if (historyRetentionMs < 0) {
             throw new IllegalArgumentException("versioned store " + name + ": historyRetention=" + historyRetentionMs
@@ -43,7 +41,7 @@ public record BuiltInVersionedStore(
         }
     }
 
-    /** Asks for a store that lets older versions go in steps that fit its retention. */
+    /** Returns a supplier whose segment interval is derived from the history retention. */
     static BuiltInVersionedStore of(String name, StoreLocation location, long historyRetentionMs) {
         for (Steps steps : Steps.values()) {
             if (historyRetentionMs <= steps.maxRetentionMs) {

@@ -3,15 +3,13 @@ package io.streamwright.state;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Asks for one of the house's window stores. Immutable.
+ * Supplies a built-in window store.
  *
- * @param name the store's name
- * @param location where its content lies
  * @param retentionPeriod how long windows are kept after their start, in ms of stream time
- * @param windowSize size of the windows in ms
- * @param retainDuplicates whether values of the same key and start are kept side by side
- * @param timeOrdered whether entries lie in the order of time, so that all windows of a time are found fast
- * @param keyOrdered whether those of one key are found fast
+ * @param windowSize the window size in ms
+ * @param retainDuplicates whether a key can have multiple values in one window
+ * @param timeOrdered whether entries are indexed by time, for fast time-range scans across keys
+ * @param keyOrdered whether entries are indexed by key, for fast scans of one key
  */
 public record BuiltInWindowStore(
         String name,
@@ -24,7 +22,7 @@ public record BuiltInWindowStore(
         implements WindowBytesStoreSupplier {
     private static final long MIN_SEGMENT_INTERVAL_MS = 60_000;
 
-    /** Checks periods and sizes. */
+    /** Requires {@code 0 <= windowSize <= retentionPeriod} and at least one index. */
     public BuiltInWindowStore {
         if (retentionPeriod < 0 || windowSize < 0) {
             throw new IllegalArgumentException("window store " + name + ": retention=" + retentionPeriod
@@ -39,7 +37,7 @@ public record BuiltInWindowStore(
         }
     }
 
-    /** Asks for entries that lie by time or by key. */
+    /** Creates a supplier with a single index: by time if {@code timeOrdered}, otherwise by key. */
     public BuiltInWindowStore(
             String name,
             StoreLocation location,

@@ -6,14 +6,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
 
-/**
- * Walks through several iterators, one after the other. All are open from the beginning, so what they see is of about the same time.
- *
- * <p>Owner: the thread that asked for it.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** Concatenates iterators. All are opened up front, so they see the stores at about the same time. Not thread-safe. */
 class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
     private final List<? extends KeyValueIterator<K, V>> parts;
     private int next;
@@ -22,12 +15,12 @@ class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
         this.parts = parts;
     }
 
-    /** Asks each store, or none if one cannot answer. */
+    /** Opens an iterator on each store. If one fails, closes those already opened. */
     static <S, K, V> KeyValueIterator<K, V> open(List<S> stores, Function<S, KeyValueIterator<K, V>> question) {
         return new CompositeIterator<>(ask(stores, question));
     }
 
-    /** The same for the windows of one key. */
+    /** Like {@link #open}, for the windows of one key. */
     static <S, V> WindowStoreIterator<V> openWindows(List<S> stores, Function<S, WindowStoreIterator<V>> question) {
         return new OfWindows<>(ask(stores, question));
     }
@@ -100,7 +93,6 @@ class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
         }
     }
 
-    /** The windows of one key. Owner: as above. */
     private static final class OfWindows<V> extends CompositeIterator<Long, V> implements WindowStoreIterator<V> {
         OfWindows(List<WindowStoreIterator<V>> parts) {
             super(parts);

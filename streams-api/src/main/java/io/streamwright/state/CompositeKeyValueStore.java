@@ -8,12 +8,7 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-value stores of several partitions, seen as one. Entries of a partition are sorted by key; one partition follows the other.
- *
- * <p>Thread-safe: holds nothing that changes.
- *
- * @param <K> the keys
- * @param <V> the values
+ * A combined view of a key-value store's partitions. Iterators return one partition after another, each in key order.
  */
 final class CompositeKeyValueStore<K, V> implements ReadOnlyKeyValueStore<K, V> {
     private final Supplier<List<ReadOnlyKeyValueStore<K, V>>> parts;

@@ -8,14 +8,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The session stores of several partitions, seen as one; one partition follows the other.
- *
- * <p>Thread-safe: holds nothing that changes.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** A combined view of a session store's partitions. Iterators return one partition after another. */
 final class CompositeSessionStore<K, V> implements ReadOnlySessionStore<K, V> {
     private final Supplier<List<ReadOnlySessionStore<K, V>>> parts;
 

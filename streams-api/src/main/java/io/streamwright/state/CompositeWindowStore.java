@@ -8,14 +8,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The window stores of several partitions, seen as one; one partition follows the other.
- *
- * <p>Thread-safe: holds nothing that changes.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** A combined view of a window store's partitions. Iterators return one partition after another. */
 final class CompositeWindowStore<K, V> implements ReadOnlyWindowStore<K, V> {
     private final Supplier<List<ReadOnlyWindowStore<K, V>>> parts;
 

@@ -8,10 +8,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a store of an operator of the DSL for which the program left something open: what kind of store it is, or whether its rows keep
- * headers. That is known when the program runs, as the application's settings say it. Until then it is a store on disk without headers.
+ * Builds a DSL store whose type or header support depends on the application's configuration, which is known only at
+ * startup. Until then it defaults to a persistent store without headers.
  *
- * <p>Owner: the thread that builds the topology; thread-safe once it is built, as nothing changes any more.
+ * <p>Modified only by the thread that builds the topology, and safe to share afterwards.
  */
 public final class DefaultedStoreBuilder implements SpecifiedStoreBuilder<StateStore> {
     private final @Nullable DslStoreSuppliers given;
@@ -29,16 +29,16 @@ public final class DefaultedStoreBuilder implements SpecifiedStoreBuilder<StateS
         this.usualFormat = usualFormat;
         this.mayKeepHeaders = mayKeepHeaders;
         this.maker = maker;
-        // What Stores returns, and operators take no other builders.
+        // The cast is safe: operators only use builders from Stores.
         this.usual = (SpecifiedStoreBuilder<?>)
                 maker.apply(given != null ? given : BuiltInDslStoreSuppliers.ROCKS_DB, usualFormat);
     }
 
     /**
-     * Returns a builder of a store of an operator whose rows never keep headers.
+     * Returns a store builder for an operator that never stores headers.
      *
-     * @param given the kind of store that the program chose; null if it left that open
-     * @param maker makes a builder for a kind of store
+     * @param given the store type that the user chose, or null for the configured default
+     * @param maker creates a builder for a store type
      */
     public static StoreBuilder<?> of(
             @Nullable DslStoreSuppliers given, Function<DslStoreSuppliers, StoreBuilder<?>> maker) {
@@ -48,11 +48,11 @@ public final class DefaultedStoreBuilder implements SpecifiedStoreBuilder<StateS
     }
 
     /**
-     * Returns a builder of a store of an operator whose rows keep headers if the settings ask for it.
+     * Returns a store builder for an operator that stores headers if configured to.
      *
-     * @param given the kind of store that the program chose; null if it left that open
-     * @param usual what rows keep beside a value unless the settings ask for headers
-     * @param maker makes a builder for a kind of store and a format
+     * @param given the store type that the user chose, or null for the configured default
+     * @param usual the format to use unless headers are configured
+     * @param maker creates a builder for a store type and format
      */
     public static StoreBuilder<?> of(
             @Nullable DslStoreSuppliers given,
@@ -62,10 +62,10 @@ public final class DefaultedStoreBuilder implements SpecifiedStoreBuilder<StateS
     }
 
     /**
-     * Returns a builder of the same store, with the same caching and logging, as settings ask for it.
+     * Returns a builder with the configured defaults applied, and with the same caching and logging settings.
      *
-     * @param kind what it is if the program left the kind open
-     * @param headers whether its rows are to keep headers, if they can
+     * @param kind the store type to use if the user chose none
+     * @param headers whether to store headers, if the operator supports them
      */
     public StoreBuilder<?> as(DslStoreSuppliers kind, boolean headers) {
         boolean keepsHeaders = headers && mayKeepHeaders;

@@ -4,28 +4,18 @@ import io.streamwright.DslStoreFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a table needs of the key-value store it is kept in. Immutable. */
+/** The parameters of a key-value store that a DSL operator requests. */
 public class DslKeyValueParams {
 
     private final String name;
     private final DslStoreFormat dslStoreFormat;
 
-    /**
-     * Says what is needed.
-     *
-     * @param name the store's name
-     * @param isTimestamped whether values are kept with their timestamps
-     */
+    /** Creates parameters for a plain or timestamped store. */
     public DslKeyValueParams(String name, boolean isTimestamped) {
         this(name, isTimestamped ? DslStoreFormat.TIMESTAMPED : DslStoreFormat.PLAIN);
     }
 
-    /**
-     * Says what is needed (KIP-1285).
-     *
-     * @param name the store's name
-     * @param dslStoreFormat what is kept beside a value
-     */
+    /** Creates parameters for a store with the given value format (KIP-1285). */
     public DslKeyValueParams(String name, DslStoreFormat dslStoreFormat) {
         this.name = Objects.requireNonNull(name, "name of a store");
         this.dslStoreFormat = Objects.requireNonNull(dslStoreFormat, "dslStoreFormat");
@@ -36,12 +26,12 @@ public class DslKeyValueParams {
         return name;
     }
 
-    /** Returns whether values are kept with their timestamps, and nothing else. */
+    /** Returns whether values are stored with timestamps but without headers. */
     public boolean isTimestamped() {
         return dslStoreFormat == DslStoreFormat.TIMESTAMPED;
     }
 
-    /** Returns what is kept beside a value. */
+    /** Returns the value format: plain, timestamped or with headers. */
     public DslStoreFormat dslStoreFormat() {
         return dslStoreFormat;
     }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator on sessions needs of the session store it keeps them in. Immutable. */
+/** The parameters of a session store that a DSL operator requests. */
 public class DslSessionParams {
 
     private final String name;
@@ -17,23 +17,20 @@ public class DslSessionParams {
     private final DslStoreFormat storeFormat;
 
     /**
-     * Says what is needed.
+     * Creates parameters for a store in the plain format.
      *
-     * @param name the store's name
      * @param retentionPeriod how long a session is kept after its end
-     * @param emitStrategy when results are passed on; waiting for sessions to close, the operator looks for all sessions of a time
+     * @param emitStrategy when results are emitted; emitting on window close scans sessions by time across keys
      */
     public DslSessionParams(String name, Duration retentionPeriod, EmitStrategy emitStrategy) {
         this(name, retentionPeriod, emitStrategy, DslStoreFormat.PLAIN);
     }
 
     /**
-     * Says what is needed (KIP-1285).
+     * Creates parameters for a store with the given value format (KIP-1285).
      *
-     * @param name the store's name
      * @param retentionPeriod how long a session is kept after its end
-     * @param emitStrategy when results are passed on; waiting for sessions to close, the operator looks for all sessions of a time
-     * @param storeFormat what is kept beside an aggregate
+     * @param emitStrategy when results are emitted; emitting on window close scans sessions by time across keys
      */
     public DslSessionParams(
             String name, Duration retentionPeriod, EmitStrategy emitStrategy, DslStoreFormat storeFormat) {
@@ -53,12 +50,12 @@ public class DslSessionParams {
         return retentionPeriod;
     }
 
-    /** Returns when results are passed on. */
+    /** Returns the operator's emit strategy. */
     public EmitStrategy emitStrategy() {
         return emitStrategy;
     }
 
-    /** Returns what is kept beside an aggregate. */
+    /** Returns the format in which aggregates are stored. */
     public DslStoreFormat storeFormat() {
         return storeFormat;
     }

@@ -4,34 +4,22 @@ import java.util.Map;
 import org.apache.kafka.common.Configurable;
 
 /**
- * Chooses the kind of store that tables are kept in (KIP-954).
+ * Chooses the store implementations that DSL operators use (KIP-954).
  *
- * <p>Called by the thread that builds the program.
+ * <p>Called on the thread that builds the topology.
  */
 public interface DslStoreSuppliers extends Configurable {
 
-    /** Takes the application's settings, by name; nothing is taken unless overridden. */
+    /** Receives the application's configuration. Does nothing by default. */
     @Override
     default void configure(Map<String, ?> configs) {}
 
-    /**
-     * Returns the supplier of a table's store.
-     *
-     * @param params what is needed of the store; the supplier's name must be the one given
-     */
+    /** Returns a key-value store supplier, which must use the name in {@code params}. */
     KeyValueBytesStoreSupplier keyValueStore(DslKeyValueParams params);
 
-    /**
-     * Returns the supplier of a windowed operator's store.
-     *
-     * @param params what is needed of the store; the supplier's name must be the one given
-     */
+    /** Returns a window store supplier, which must use the name in {@code params}. */
     WindowBytesStoreSupplier windowStore(DslWindowParams params);
 
-    /**
-     * Returns the supplier of the store of an operator on sessions.
-     *
-     * @param params what is needed of the store; the supplier's name must be the one given
-     */
+    /** Returns a session store supplier, which must use the name in {@code params}. */
     SessionBytesStoreSupplier sessionStore(DslSessionParams params);
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a windowed operator needs of the window store it keeps its windows in. Immutable. */
+/** The parameters of a window store that a DSL operator requests. */
 public class DslWindowParams {
 
     private final String name;
@@ -20,15 +20,11 @@ public class DslWindowParams {
     private final DslStoreFormat dslStoreFormat;
 
     /**
-     * Says what is needed.
+     * Creates parameters for a plain or timestamped store.
      *
-     * @param name the store's name
      * @param retentionPeriod how long a window is kept after its start
-     * @param windowSize size of the windows
-     * @param retainDuplicates whether values of the same key and window are kept side by side
-     * @param emitStrategy when results are passed on; waiting for windows to close, the operator looks for all windows of a time
-     * @param isSlidingWindow whether windows begin and end with the records
-     * @param isTimestamped whether values are kept with their timestamps
+     * @param retainDuplicates whether a key can have multiple values in one window
+     * @param emitStrategy when results are emitted; emitting on window close scans windows by time across keys
      */
     public DslWindowParams(
             String name,
@@ -49,15 +45,11 @@ public class DslWindowParams {
     }
 
     /**
-     * Says what is needed (KIP-1285).
+     * Creates parameters for a store with the given value format (KIP-1285).
      *
-     * @param name the store's name
      * @param retentionPeriod how long a window is kept after its start
-     * @param windowSize size of the windows
-     * @param retainDuplicates whether values of the same key and window are kept side by side
-     * @param emitStrategy when results are passed on; waiting for windows to close, the operator looks for all windows of a time
-     * @param isSlidingWindow whether windows begin and end with the records
-     * @param dslStoreFormat what is kept beside a value
+     * @param retainDuplicates whether a key can have multiple values in one window
+     * @param emitStrategy when results are emitted; emitting on window close scans windows by time across keys
      */
     public DslWindowParams(
             String name,
@@ -91,27 +83,27 @@ public class DslWindowParams {
         return windowSize;
     }
 
-    /** Returns whether values of the same key and window are kept side by side. */
+    /** Returns whether a key can have multiple values in one window. */
     public boolean retainDuplicates() {
         return retainDuplicates;
     }
 
-    /** Returns when results are passed on. */
+    /** Returns the operator's emit strategy. */
     public EmitStrategy emitStrategy() {
         return emitStrategy;
     }
 
-    /** Returns whether windows begin and end with the records. */
+    /** Returns whether the store holds sliding windows, whose bounds follow record timestamps. */
     public boolean isSlidingWindow() {
         return slidingWindow;
     }
 
-    /** Returns whether values are kept with their timestamps, and nothing else. */
+    /** Returns whether values are stored with timestamps but without headers. */
     public boolean isTimestamped() {
         return dslStoreFormat == DslStoreFormat.TIMESTAMPED;
     }
 
-    /** Returns what is kept beside a value. */
+    /** Returns the value format: plain, timestamped or with headers. */
     public DslStoreFormat dslStoreFormat() {
         return dslStoreFormat;
     }

@@ -5,29 +5,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store of bytes whose values begin with headers (KIP-1271): their size as a varint, the headers, then what a store without headers
- * has. No headers are one zero byte.
+ * Marks a bytes store whose values are prefixed with headers (KIP-1271). The layout is the size of the headers as a
+ * varint, the headers, and the value in its format without headers. Empty headers take a single zero byte.
  */
 public interface HeadersBytesStore {
 
-    /**
-     * Returns the bytes of a value with a timestamp, or of a session's aggregate, as a store with headers has them: with none.
-     *
-     * @param value as a store without headers has it; null for none
-     * @return null if the value is null
-     */
+    /** Prefixes a serialized timestamped value or session aggregate with empty headers. Returns null for null. */
     static byte @Nullable [] convertToHeaderFormat(byte @Nullable [] value) {
         return value == null
                 ? null
                 : ByteBuffer.allocate(1 + value.length).put((byte) 0).put(value).array();
     }
 
-    /**
-     * Returns the bytes of a value without a timestamp as a store with headers has them: with no headers, and the timestamp -1.
-     *
-     * @param value as a store without timestamps has it; null for none
-     * @return null if the value is null
-     */
+    /** Prefixes a serialized plain value with empty headers and the timestamp -1. Returns null for null. */
     static byte @Nullable [] convertFromPlainToHeaderFormat(byte @Nullable [] value) {
         if (value == null) {
             return null;

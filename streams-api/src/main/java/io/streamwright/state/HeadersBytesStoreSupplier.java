@@ -1,4 +1,4 @@
 package io.streamwright.state;
 
-/** Marks suppliers of stores that keep headers (KIP-1271): an operator of the DSL that is given one keeps them, too. */
+/** Marks a supplier of stores with headers (KIP-1271). A DSL operator that is given one uses the headers format. */
 public interface HeadersBytesStoreSupplier {}

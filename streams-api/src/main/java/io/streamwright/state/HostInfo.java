@@ -5,11 +5,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where an instance of an application takes requests: what it set as {@code application.server}. Nothing here opens a port.
- *
- * <p>Immutable.
- */
+/** The endpoint that an instance advertises as {@code application.server}. The library does not listen on it. */
 public class HostInfo {
 
     private static final Pattern ENDPOINT =
@@ -19,17 +15,17 @@ public class HostInfo {
     private final String host;
     private final int port;
 
-    /** Takes a host and a port as they are. */
+    /** Creates an endpoint without validating the host or port. */
     public HostInfo(String host, int port) {
         this.host = host;
         this.port = port;
     }
 
     /**
-     * Reads {@code host:port}, with or without a scheme in front; an IPv6 address stands in brackets.
+     * Parses {@code host:port}, with an optional scheme. An IPv6 address must be in brackets.
      *
-     * @return null if there is nothing to read: null or blank
-     * @throws ConfigException if it is none
+     * @return null if the argument is null or blank
+     * @throws ConfigException if the endpoint is malformed
      */
     public static @Nullable HostInfo buildFromEndpoint(@Nullable String endPoint) {
         if (endPoint == null || endPoint.isBlank()) {
@@ -43,7 +39,7 @@ public class HostInfo {
         return new HostInfo(host, Integer.parseInt(parts.group(3)));
     }
 
-    /** Returns what stands for a host that is not known. */
+    /** Returns the placeholder for an unknown host. */
     public static HostInfo unavailable() {
         return UNAVAILABLE;
     }

@@ -2,16 +2,12 @@ package io.streamwright.state;
 
 import io.streamwright.processor.StateStore;
 
-/**
- * A store that keeps headers, as operators of the DSL see it, whose rows have none (KIP-1285).
- *
- * <p>Owner: as the store.
- */
+/** A store with headers that offers a view without them, for DSL operators (KIP-1285). */
 public interface KeepsHeaders {
 
     /**
-     * Returns the same store as one without headers: it shows what was written with headers, and what it writes has those alone that a
-     * serializer adds. Always the same one while the store is open.
+     * Returns a view of this store without headers. Reads omit the stored headers, and writes store only those that a
+     * serializer adds. The same view is returned for as long as the store is open.
      */
     StateStore withoutHeaders();
 }

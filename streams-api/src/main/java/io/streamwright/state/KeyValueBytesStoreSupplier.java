@@ -3,8 +3,8 @@ package io.streamwright.state;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Makes key-value stores of bytes, around which the engine puts serdes and transactions.
+ * Supplies key-value bytes stores, which the engine wraps with serdes and transactions.
  *
- * <p>Called by any worker: it must be thread-safe. {@link Stores} has those of the house; programs may bring their own.
+ * <p>{@link Stores} has the built-in suppliers. Custom suppliers are supported and must be thread-safe.
  */
 public interface KeyValueBytesStoreSupplier extends StoreSupplier<KeyValueStore<Bytes, byte[]>> {}

@@ -5,21 +5,18 @@ import java.io.Closeable;
 import java.util.Iterator;
 
 /**
- * Walks through entries of a store. It must be closed: it may hold resources outside of the heap.
+ * An iterator over store entries. Always close it, because it may hold native resources.
  *
- * <p>Owner: the thread that asked for it.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Use it only on the thread that opened it.
  */
 public interface KeyValueIterator<K, V> extends Iterator<KeyValue<K, V>>, Closeable {
 
-    /** Gives up what the iterator holds; closing again does nothing. */
+    /** Releases the iterator's resources. Idempotent. */
     @Override
     void close();
 
     /**
-     * Returns the key of the entry that {@link #next()} will return, without moving.
+     * Returns the key of the next entry without advancing the iterator.
      *
      * @throws java.util.NoSuchElementException if there is none
      */

@@ -8,11 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A store with one value for each key.
  *
- * <p>Owner: the worker thread of its task. What is written belongs to the task's transaction; the task's own reads see it at
- * once.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Writes are part of the task's transaction and are immediately visible to the task's own reads. Use the store only
+ * on the task's worker thread.
  */
 public interface KeyValueStore<K, V> extends StateStore, ReadOnlyKeyValueStore<K, V> {
 
@@ -25,9 +22,9 @@ public interface KeyValueStore<K, V> extends StateStore, ReadOnlyKeyValueStore<K
     void put(K key, @Nullable V value);
 
     /**
-     * Sets the value of a key that has none.
+     * Sets the value of a key unless it already has one.
      *
-     * @return the value that the key had and keeps; null if it had none
+     * @return the existing value, or null if there was none
      * @throws NullPointerException if the key is null
      */
     @Nullable

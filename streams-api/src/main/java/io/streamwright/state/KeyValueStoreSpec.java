@@ -7,19 +7,13 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is asked of a key-value store; what the engine builds it from. Immutable.
+ * The specification from which the engine builds a key-value store.
  *
- * @param name the store's name
- * @param supplier makes the bytes store inside: one of the house's, see {@link #location()}, or the program's, see
- *     {@link #custom()}
- * @param keySerde null: the configured default
- * @param valueSerde null: the configured default; that of the value without timestamp and headers
- * @param format what is kept beside a value: says which kind of key-value store it is
- * @param loggingEnabled whether changes go to a changelog topic
- * @param logConfig settings of the changelog topic; empty if there is none
- * @param cachingEnabled whether table operators pass on one update for each key and transaction
- * @param <K> the keys
- * @param <V> the values; without timestamps and headers
+ * @param supplier supplies the underlying bytes store, either built-in or {@linkplain #custom() custom}
+ * @param keySerde null for the configured default
+ * @param valueSerde the serde of the value without timestamp and headers; null for the configured default
+ * @param logConfig the changelog topic's configuration; empty if logging is disabled
+ * @param cachingEnabled whether table operators emit only the last update per key and transaction
  */
 public record KeyValueStoreSpec<K, V>(
         String name,
@@ -32,7 +26,7 @@ public record KeyValueStoreSpec<K, V>(
         boolean cachingEnabled)
         implements StoreSpec<KeyValueStoreSpec<K, V>> {
 
-    /** Copies the settings of the changelog. */
+    /** Validates the specification and copies the changelog configuration. */
     public KeyValueStoreSpec {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("a store needs a name, got an empty one");
@@ -62,17 +56,17 @@ public record KeyValueStoreSpec<K, V>(
         return supplier instanceof BuiltInKeyValueStore ours ? Optional.of(ours.location()) : Optional.empty();
     }
 
-    /** Returns whether the store also finds values in the order of time. */
+    /** Returns whether the store also indexes values by timestamp. */
     public boolean rowsByTime() {
         return format != DslStoreFormat.PLAIN && supplier instanceof BuiltInKeyValueStore ours && ours.rowsByTime();
     }
 
-    /** Returns the program's own supplier; empty if the store is one of the house's. */
+    /** Returns the custom supplier, or empty for a built-in store. */
     public Optional<KeyValueBytesStoreSupplier> custom() {
         return location().isPresent() ? Optional.empty() : Optional.of(supplier);
     }
 
-    /** Returns the same with other serdes. */
+    /** Returns a copy with the given serdes. */
     public <K2, V2> KeyValueStoreSpec<K2, V2> withSerdes(
             @Nullable Serde<K2> newKeySerde, @Nullable Serde<V2> newValueSerde) {
         return new KeyValueStoreSpec<>(

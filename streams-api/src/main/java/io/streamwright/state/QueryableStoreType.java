@@ -3,9 +3,9 @@ package io.streamwright.state;
 import io.streamwright.processor.StateStore;
 
 /**
- * A kind of store, as programs look into it from outside of the topology; {@link QueryableStoreTypes} has those of the house.
+ * A store type for interactive queries. {@link QueryableStoreTypes} has the built-in ones.
  *
- * @param <T> how the store is seen
+ * @param <T> the interface through which the store is queried
  */
 public interface QueryableStoreType<T> {
 
@@ -13,10 +13,9 @@ public interface QueryableStoreType<T> {
     boolean accepts(StateStore stateStore);
 
     /**
-     * Makes one store out of those of the instance's partitions.
+     * Creates a combined view of the store's partitions on this instance.
      *
-     * @param storeProvider finds them; asked again for each look, as they may come and go
-     * @param storeName their name
+     * @param storeProvider finds the partitions; call it for every query, because tasks can migrate
      */
     T create(StateStoreProvider storeProvider, String storeName);
 }

@@ -2,64 +2,56 @@ package io.streamwright.state;
 
 import io.streamwright.processor.StateStore;
 
-/**
- * The kinds of stores that can be looked into from outside of the topology.
- *
- * <p>Thread-safe: holds nothing.
- */
+/** The built-in store types for interactive queries. */
 public final class QueryableStoreTypes {
 
     private QueryableStoreTypes() {}
 
-    /** Returns that of key-value stores. Those with timestamps or headers are seen without them. */
+    /** Returns the type for querying key-value stores. Results omit any stored timestamps and headers. */
     public static <K, V> QueryableStoreType<ReadOnlyKeyValueStore<K, V>> keyValueStore() {
         return new KeyValueStoreType<>();
     }
 
-    /** Returns that of key-value stores with timestamps. Those with headers are seen without them. */
+    /** Returns the type for querying timestamped key-value stores. Results omit any stored headers. */
     public static <K, V> QueryableStoreType<ReadOnlyKeyValueStore<K, ValueAndTimestamp<V>>> timestampedKeyValueStore() {
         return new TimestampedKeyValueStoreType<>();
     }
 
-    /** Returns that of key-value stores with timestamps and headers (KIP-1271). */
+    /** Returns the type for querying timestamped key-value stores with headers (KIP-1271). */
     public static <K, V>
             QueryableStoreType<ReadOnlyKeyValueStore<K, ValueTimestampHeaders<V>>>
                     timestampedKeyValueStoreWithHeaders() {
         return new TimestampedKeyValueStoreWithHeadersType<>();
     }
 
-    /** Returns that of window stores. Those with timestamps or headers are seen without them. */
+    /** Returns the type for querying window stores. Results omit any stored timestamps and headers. */
     public static <K, V> QueryableStoreType<ReadOnlyWindowStore<K, V>> windowStore() {
         return new WindowStoreType<>();
     }
 
-    /** Returns that of window stores with timestamps. Those with headers are seen without them. */
+    /** Returns the type for querying timestamped window stores. Results omit any stored headers. */
     public static <K, V> QueryableStoreType<ReadOnlyWindowStore<K, ValueAndTimestamp<V>>> timestampedWindowStore() {
         return new TimestampedWindowStoreType<>();
     }
 
-    /** Returns that of window stores with timestamps and headers (KIP-1271). */
+    /** Returns the type for querying timestamped window stores with headers (KIP-1271). */
     public static <K, V>
             QueryableStoreType<ReadOnlyWindowStore<K, ValueTimestampHeaders<V>>> timestampedWindowStoreWithHeaders() {
         return new TimestampedWindowStoreWithHeadersType<>();
     }
 
-    /** Returns that of session stores. Those with headers are seen without them. */
+    /** Returns the type for querying session stores. Results omit any stored headers. */
     public static <K, V> QueryableStoreType<ReadOnlySessionStore<K, V>> sessionStore() {
         return new SessionStoreType<>();
     }
 
-    /** Returns that of session stores with headers (KIP-1271). */
+    /** Returns the type for querying session stores with headers (KIP-1271). */
     public static <K, V>
             QueryableStoreType<ReadOnlySessionStore<K, AggregationWithHeaders<V>>> sessionStoreWithHeaders() {
         return new SessionStoreWithHeadersType<>();
     }
 
-    /**
-     * A kind of store that is known by its interface. Immutable.
-     *
-     * @param <T> how the store is seen
-     */
+    /** Accepts the stores that implement a given interface. */
     private abstract static class Matcher<T> implements QueryableStoreType<T> {
 
         private final Class<?> accepted;
@@ -79,12 +71,7 @@ public final class QueryableStoreTypes {
         }
     }
 
-    /**
-     * Of key-value stores. Immutable.
-     *
-     * @param <K> the keys
-     * @param <V> the values
-     */
+    /** The queryable type of key-value stores. */
     public static class KeyValueStoreType<K, V> extends Matcher<ReadOnlyKeyValueStore<K, V>> {
 
         KeyValueStoreType() {
@@ -97,12 +84,7 @@ public final class QueryableStoreTypes {
         }
     }
 
-    /**
-     * Of key-value stores with timestamps. Immutable.
-     *
-     * @param <K> the keys
-     * @param <V> the values without timestamps
-     */
+    /** The queryable type of timestamped key-value stores. */
     public static class TimestampedKeyValueStoreType<K, V>
             extends Matcher<ReadOnlyKeyValueStore<K, ValueAndTimestamp<V>>> {
 
@@ -122,12 +104,7 @@ public final class QueryableStoreTypes {
         }
     }
 
-    /**
-     * Of session stores. Immutable.
-     *
-     * @param <K> the keys
-     * @param <V> the values
-     */
+    /** The queryable type of session stores. */
     public static class SessionStoreType<K, V> extends Matcher<ReadOnlySessionStore<K, V>> {
 
         SessionStoreType() {
@@ -140,12 +117,7 @@ public final class QueryableStoreTypes {
         }
     }
 
-    /**
-     * Of window stores. Immutable.
-     *
-     * @param <K> the keys
-     * @param <V> the values
-     */
+    /** The queryable type of window stores. */
     public static class WindowStoreType<K, V> extends Matcher<ReadOnlyWindowStore<K, V>> {
 
         WindowStoreType() {
@@ -158,12 +130,7 @@ public final class QueryableStoreTypes {
         }
     }
 
-    /**
-     * Of window stores with timestamps. Immutable.
-     *
-     * @param <K> the keys
-     * @param <V> the values without timestamps
-     */
+    /** The queryable type of timestamped window stores. */
     public static class TimestampedWindowStoreType<K, V> extends Matcher<ReadOnlyWindowStore<K, ValueAndTimestamp<V>>> {
 
         TimestampedWindowStoreType() {
@@ -181,12 +148,7 @@ public final class QueryableStoreTypes {
         }
     }
 
-    /**
-     * Of key-value stores with timestamps and headers. Immutable.
-     *
-     * @param <K> the keys
-     * @param <V> the values, without what is kept beside them
-     */
+    /** The queryable type of timestamped key-value stores with headers. */
     public static class TimestampedKeyValueStoreWithHeadersType<K, V>
             extends Matcher<ReadOnlyKeyValueStore<K, ValueTimestampHeaders<V>>> {
 
@@ -201,12 +163,7 @@ public final class QueryableStoreTypes {
         }
     }
 
-    /**
-     * Of window stores with timestamps and headers. Immutable.
-     *
-     * @param <K> the keys
-     * @param <V> the values, without what is kept beside them
-     */
+    /** The queryable type of timestamped window stores with headers. */
     public static class TimestampedWindowStoreWithHeadersType<K, V>
             extends Matcher<ReadOnlyWindowStore<K, ValueTimestampHeaders<V>>> {
 
@@ -221,12 +178,7 @@ public final class QueryableStoreTypes {
         }
     }
 
-    /**
-     * Of session stores with headers. Immutable.
-     *
-     * @param <K> the keys
-     * @param <V> the values, without what is kept beside them
-     */
+    /** The queryable type of session stores with headers. */
     public static class SessionStoreWithHeadersType<K, V>
             extends Matcher<ReadOnlySessionStore<K, AggregationWithHeaders<V>>> {
 

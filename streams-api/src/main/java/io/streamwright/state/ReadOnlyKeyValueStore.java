@@ -5,14 +5,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A key-value store to look into.
- *
- * <p>Entries are ordered by their serialized keys, byte by byte, unsigned.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** A read-only view of a key-value store. Entries are ordered by serialized key, compared as unsigned bytes. */
 public interface ReadOnlyKeyValueStore<K, V> {
 
     /**
@@ -25,21 +18,19 @@ public interface ReadOnlyKeyValueStore<K, V> {
     V get(K key);
 
     /**
-     * Returns the entries between two keys, both included, in ascending order.
+     * Returns the entries in an inclusive key range, in ascending order. A null bound leaves that end open.
      *
-     * @param from where to start; null: at the first key
-     * @param to where to end; null: at the last key
      * @throws io.streamwright.errors.InvalidStateStoreException if the store is not open
      */
     KeyValueIterator<K, V> range(@Nullable K from, @Nullable K to);
 
     /**
-     * Returns the entries between two keys, both included, in descending order.
+     * Returns the entries in an inclusive key range, in descending order.
      *
-     * @param from the lower end; null: the first key
-     * @param to the upper end, where the iterator starts; null: the last key
+     * @param from the lower bound, or null for none
+     * @param to the upper bound, at which iteration starts, or null for none
      * @throws io.streamwright.errors.InvalidStateStoreException if the store is not open
-     * @throws UnsupportedOperationException if the store cannot walk backwards
+     * @throws UnsupportedOperationException if the store does not support reverse iteration
      */
     default KeyValueIterator<K, V> reverseRange(@Nullable K from, @Nullable K to) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
@@ -56,34 +47,32 @@ public interface ReadOnlyKeyValueStore<K, V> {
      * Returns all entries in descending order.
      *
      * @throws io.streamwright.errors.InvalidStateStoreException if the store is not open
-     * @throws UnsupportedOperationException if the store cannot walk backwards
+     * @throws UnsupportedOperationException if the store does not support reverse iteration
      */
     default KeyValueIterator<K, V> reverseAll() {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
     }
 
     /**
-     * Returns the entries whose serialized keys start with the bytes of a prefix, in ascending order.
+     * Returns the entries whose serialized keys start with the serialized prefix, in ascending order.
      *
-     * @param prefix what the keys start with
-     * @param prefixKeySerializer turns the prefix into bytes
      * @throws io.streamwright.errors.InvalidStateStoreException if the store is not open
-     * @throws UnsupportedOperationException if the store cannot look for prefixes
+     * @throws UnsupportedOperationException if the store does not support prefix scans
      */
     default <PS extends Serializer<P>, P> KeyValueIterator<K, V> prefixScan(P prefix, PS prefixKeySerializer) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot look for prefixes");
     }
 
     /**
-     * Returns about how many entries there are.
+     * Returns the approximate number of entries.
      *
      * @throws io.streamwright.errors.InvalidStateStoreException if the store is not open
      */
     long approximateNumEntries();
 
     /**
-     * Returns this store as an isolation level sees it (KIP-892), which is this store: queries see committed data only, whatever level
-     * they ask for, and processors see what they have written.
+     * Returns this store, regardless of the isolation level (KIP-892). Interactive queries always see only committed
+     * data, and processors always see their own writes.
      */
     default ReadOnlyKeyValueStore<K, V> readOnly(IsolationLevel isolationLevel) {
         Objects.requireNonNull(isolationLevel, "isolationLevel cannot be null");

@@ -4,14 +4,7 @@ import io.streamwright.processor.api.ReadOnlyRecord;
 import java.io.Closeable;
 import java.util.Iterator;
 
-/**
- * Walks over records that cannot be changed. It must be closed.
- *
- * <p>Owner: the worker thread of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** An iterator over read-only records. It must be closed, and is not thread-safe. */
 public interface ReadOnlyRecordIterator<K, V> extends Iterator<ReadOnlyRecord<K, V>>, Closeable {
 
     @Override

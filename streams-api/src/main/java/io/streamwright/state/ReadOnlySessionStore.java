@@ -7,19 +7,15 @@ import org.apache.kafka.common.IsolationLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session store to look into.
+ * A read-only view of a session store.
  *
- * <p>Start and end of a session are both inside. Sessions that the store's retention has left behind are not found. Sessions of one key
- * come in the order of their ends, and of their starts where those are the same; those of several keys come by stretches of time, and
- * within a stretch by serialized key.
- *
- * @param <K> the keys
- * @param <AGG> the values
+ * <p>Session start and end times are inclusive. Expired sessions are not returned. The sessions of one key are ordered
+ * by end time, then by start time. Results for multiple keys are ordered by time segment, then by serialized key.
  */
 public interface ReadOnlySessionStore<K, AGG> {
 
     /**
-     * Returns the sessions of a key that end at a time or later and start at another time or earlier, the earliest first.
+     * Returns the sessions of a key that overlap an inclusive time range, earliest first.
      *
      * @param earliestSessionEndTime in ms since the epoch
      * @param latestSessionStartTime in ms since the epoch
@@ -31,10 +27,10 @@ public interface ReadOnlySessionStore<K, AGG> {
     }
 
     /**
-     * Returns the sessions of a key that end at a time or later and start at another time or earlier, the earliest first.
+     * Returns the sessions of a key that overlap an inclusive time range, earliest first.
      *
      * @throws io.streamwright.errors.InvalidStateStoreException if the store is not open
-     * @throws IllegalArgumentException if a time is outside of what milliseconds in a long can tell
+     * @throws IllegalArgumentException if a time in milliseconds overflows a {@code long}
      */
     default KeyValueIterator<Windowed<K>, AGG> findSessions(
             K key, Instant earliestSessionEndTime, Instant latestSessionStartTime) {
@@ -54,12 +50,8 @@ public interface ReadOnlySessionStore<K, AGG> {
     }
 
     /**
-     * Returns the sessions of a range of keys that end at a time or later and start at another time or earlier.
-     *
-     * @param keyFrom null: from the first key on
-     * @param keyTo null: up to the last key
-     * @param earliestSessionEndTime in ms since the epoch
-     * @param latestSessionStartTime in ms since the epoch
+     * Returns the sessions in a key range that overlap an inclusive time range, given in ms since the epoch. A null key
+     * leaves that end of the key range open.
      */
     default KeyValueIterator<Windowed<K>, AGG> findSessions(
             @Nullable K keyFrom, @Nullable K keyTo, long earliestSessionEndTime, long latestSessionStartTime) {
@@ -67,10 +59,8 @@ public interface ReadOnlySessionStore<K, AGG> {
     }
 
     /**
-     * Returns the sessions of a range of keys that end at a time or later and start at another time or earlier.
-     *
-     * @param keyFrom null: from the first key on
-     * @param keyTo null: up to the last key
+     * Returns the sessions in a key range that overlap an inclusive time range. A null key leaves that end of the key
+     * range open.
      */
     default KeyValueIterator<Windowed<K>, AGG> findSessions(
             @Nullable K keyFrom, @Nullable K keyTo, Instant earliestSessionEndTime, Instant latestSessionStartTime) {
@@ -117,26 +107,22 @@ public interface ReadOnlySessionStore<K, AGG> {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
     }
 
-    /**
-     * Returns the sessions of a range of keys.
-     *
-     * @param keyFrom null: from the first key on
-     * @param keyTo null: up to the last key
-     */
+    /** Returns the sessions in a key range. A null key leaves that end open. */
     KeyValueIterator<Windowed<K>, AGG> fetch(@Nullable K keyFrom, @Nullable K keyTo);
 
     /**
-     * Returns the sessions of a range of keys, in the opposite order.
+     * Returns the sessions in a key range, in reverse order.
      *
-     * @param keyFrom the lower end; null: the first key
-     * @param keyTo the upper end; null: the last key
+     * @param keyFrom the lower bound, or null for none
+     * @param keyTo the upper bound, or null for none
      */
     default KeyValueIterator<Windowed<K>, AGG> backwardFetch(@Nullable K keyFrom, @Nullable K keyTo) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
     }
 
     /**
-     * Returns this store as queries of an isolation level see it, which is this store, see {@link ReadOnlyKeyValueStore#readOnly}.
+     * Returns this store, regardless of the isolation level (KIP-892). Interactive queries always see only committed
+     * data, and processors always see their own writes.
      */
     default ReadOnlySessionStore<K, AGG> readOnly(IsolationLevel isolationLevel) {
         Objects.requireNonNull(isolationLevel, "isolationLevel cannot be null");

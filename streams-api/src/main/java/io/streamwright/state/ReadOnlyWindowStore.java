@@ -7,14 +7,11 @@ import org.apache.kafka.common.IsolationLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A window store to look into.
+ * A read-only view of a window store.
  *
- * <p>Times are those at which windows start; both ends of a range are inside. Windows that the store's retention has left behind are
- * not found. Windows of one key come in the order of time; those of several keys come by stretches of time, and within a stretch by
- * serialized key.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Time arguments refer to window start times, and ranges are inclusive. Expired windows are not returned. The
+ * windows of one key are ordered by time. Results for multiple keys are ordered by time segment, then by serialized
+ * key.
  */
 public interface ReadOnlyWindowStore<K, V> {
 
@@ -29,38 +26,33 @@ public interface ReadOnlyWindowStore<K, V> {
     V fetch(K key, long time);
 
     /**
-     * Returns the windows of a key, the earliest first.
+     * Returns the windows of a key that start in the time range, earliest first.
      *
      * @throws io.streamwright.errors.InvalidStateStoreException if the store is not open
-     * @throws IllegalArgumentException if a time is outside of what milliseconds in a long can tell
+     * @throws IllegalArgumentException if a time in milliseconds overflows a {@code long}
      */
     WindowStoreIterator<V> fetch(K key, Instant timeFrom, Instant timeTo) throws IllegalArgumentException;
 
     /**
-     * Returns the windows of a key, the latest first.
+     * Returns the windows of a key that start in the time range, latest first.
      *
-     * @throws UnsupportedOperationException if the store cannot walk backwards
+     * @throws UnsupportedOperationException if the store does not support reverse iteration
      */
     default WindowStoreIterator<V> backwardFetch(K key, Instant timeFrom, Instant timeTo)
             throws IllegalArgumentException {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
     }
 
-    /**
-     * Returns the windows of a range of keys.
-     *
-     * @param keyFrom null: from the first key on
-     * @param keyTo null: up to the last key
-     */
+    /** Returns the windows in a key range that start in the time range. A null key leaves that end open. */
     KeyValueIterator<Windowed<K>, V> fetch(@Nullable K keyFrom, @Nullable K keyTo, Instant timeFrom, Instant timeTo)
             throws IllegalArgumentException;
 
     /**
-     * Returns the windows of a range of keys, in the opposite order.
+     * Returns the windows in a key range that start in the time range, in reverse order.
      *
-     * @param keyFrom the lower end; null: the first key
-     * @param keyTo the upper end; null: the last key
-     * @throws UnsupportedOperationException if the store cannot walk backwards
+     * @param keyFrom the lower bound, or null for none
+     * @param keyTo the upper bound, or null for none
+     * @throws UnsupportedOperationException if the store does not support reverse iteration
      */
     default KeyValueIterator<Windowed<K>, V> backwardFetch(
             @Nullable K keyFrom, @Nullable K keyTo, Instant timeFrom, Instant timeTo) throws IllegalArgumentException {
@@ -71,21 +63,21 @@ public interface ReadOnlyWindowStore<K, V> {
     KeyValueIterator<Windowed<K>, V> all();
 
     /**
-     * Returns all windows, in the opposite order.
+     * Returns all windows in reverse order.
      *
-     * @throws UnsupportedOperationException if the store cannot walk backwards
+     * @throws UnsupportedOperationException if the store does not support reverse iteration
      */
     default KeyValueIterator<Windowed<K>, V> backwardAll() {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
     }
 
-    /** Returns the windows of all keys. */
+    /** Returns all windows that start in the time range. */
     KeyValueIterator<Windowed<K>, V> fetchAll(Instant timeFrom, Instant timeTo) throws IllegalArgumentException;
 
     /**
-     * Returns the windows of all keys, in the opposite order.
+     * Returns all windows that start in the time range, in reverse order.
      *
-     * @throws UnsupportedOperationException if the store cannot walk backwards
+     * @throws UnsupportedOperationException if the store does not support reverse iteration
      */
     default KeyValueIterator<Windowed<K>, V> backwardFetchAll(Instant timeFrom, Instant timeTo)
             throws IllegalArgumentException {
@@ -93,7 +85,8 @@ public interface ReadOnlyWindowStore<K, V> {
     }
 
     /**
-     * Returns this store as queries of an isolation level see it, which is this store, see {@link ReadOnlyKeyValueStore#readOnly}.
+     * Returns this store, regardless of the isolation level (KIP-892). Interactive queries always see only committed
+     * data, and processors always see their own writes.
      */
     default ReadOnlyWindowStore<K, V> readOnly(IsolationLevel isolationLevel) {
         Objects.requireNonNull(isolationLevel, "isolationLevel cannot be null");

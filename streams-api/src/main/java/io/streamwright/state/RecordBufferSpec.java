@@ -7,7 +7,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is asked of a buffer in which records of a stream wait for their time; what the engine builds it from. Immutable.
+ * The specification of a buffer that holds stream records until they are due.
  *
  * @param name the store's name
  * @param keySerde null: the configured default
@@ -25,7 +25,7 @@ public record RecordBufferSpec<K, V>(
         Map<String, String> logConfig)
         implements StoreSpec<RecordBufferSpec<K, V>> {
 
-    /** Copies the settings of the changelog. */
+    /** Validates the specification and copies the changelog configuration. */
     public RecordBufferSpec {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("a store needs a name, got an empty one");
@@ -39,7 +39,7 @@ public record RecordBufferSpec<K, V>(
         return new RecordBufferSpec<>(name, keySerde, valueSerde, true, Map.of()).builder();
     }
 
-    /** Returns a builder of what is asked for. */
+    /** Returns a store builder for this specification. */
     public SpecifiedStoreBuilder<StateStore> builder() {
         return new StoreSpecBuilder<RecordBufferSpec<K, V>, StateStore>(
                 this, spec -> StoreProvider.installed().recordBuffer(spec));
@@ -65,7 +65,7 @@ public record RecordBufferSpec<K, V>(
         return new RecordBufferSpec<>(name, keySerde, valueSerde, false, Map.of());
     }
 
-    /** Returns the same: what waits is passed on by time alone. */
+    /** Returns this specification unchanged, because caching does not apply to buffers. */
     @Override
     public RecordBufferSpec<K, V> withCaching(boolean enabled) {
         return this;

@@ -6,38 +6,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the settings of RocksDB for stores on disk. Named by {@code rocksdb.config.setter}; it needs a constructor without parameters.
+ * Customizes the RocksDB options of persistent stores. Set it with {@code rocksdb.config.setter}; the class needs a
+ * no-argument constructor.
  *
- * <p>The stores of a task lie in one RocksDB, each in a column family of its own. So a setting of column families holds for the store:
- * write buffers, compaction, compression, levels, blob files, and the table format with its block size, block cache and filters, which
- * {@link Options#tableFormatConfig()} gives to be changed and set again. A setting of the database as a whole is left aside with a
- * warning.
+ * <p>The stores of a task share one RocksDB database, with a column family each. Only column family options therefore
+ * apply: write buffers, compaction, compression, levels, blob files and the table format. To change the block size,
+ * block cache or filters, modify {@link Options#tableFormatConfig()} and set it again. Database-wide options are
+ * ignored with a warning.
  *
- * <p>What would change the content of a store or the order of its keys is left aside with a warning, too: comparators, merge operators,
- * compaction filters, time to live, the FIFO style of compaction, updates in place, prefix extractors, table formats that are not
- * block-based, and paths outside of the task's directory.
+ * <p>Options that could change a store's contents or key order are also ignored with a warning: comparators, merge
+ * operators, compaction filters, TTL, FIFO compaction, in-place updates, prefix extractors, table formats that are not
+ * block-based, and paths outside the task's directory.
  *
- * <p>Called by the worker that opens or closes the store; one object is made each time a store is opened.
+ * <p>A new instance is created whenever a store is opened. It is called by the worker that opens or closes the store.
  */
 public interface RocksDBConfigSetter {
-    /** For setters that have something to say. */
+    /** A logger for implementations. */
     Logger LOG = LoggerFactory.getLogger(RocksDBConfigSetter.class);
 
     /**
-     * Changes the settings of a store before it is opened. An exception ends the task.
+     * Modifies the options of a store before it is opened. An exception fails the task.
      *
-     * @param storeName the store's name
-     * @param options the settings as they are, to be changed; do not close them
-     * @param configs the application's settings, by name
+     * @param options the options to modify; do not close them
+     * @param configs the application's configuration
      */
     void setConfig(String storeName, Options options, Map<String, Object> configs);
 
     /**
-     * Closes what {@link #setConfig} has made, such as caches and filters: RocksDB does not close them. Called once, after the store was
-     * closed or could not be opened.
+     * Closes the objects that {@link #setConfig} created, such as caches and filters, which RocksDB does not close.
+     * Called once, after the store has closed or failed to open.
      *
-     * @param storeName the store's name
-     * @param options the settings that were changed; do not close them
+     * @param options the modified options; do not close them
      */
     void close(String storeName, Options options);
 }

@@ -3,14 +3,14 @@ package io.streamwright.state;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Asks for session stores of bytes, around which the engine puts serdes and transactions. {@link Stores} has those of the house;
- * others are refused when the application starts, as what they hold could not be taken back by an abort.
+ * Supplies session bytes stores, which the engine wraps with serdes and transactions. Must be thread-safe.
  *
- * <p>Called by any worker: it must be thread-safe.
+ * <p>Use the built-in suppliers in {@link Stores}. Custom suppliers are rejected at startup, because their stores
+ * cannot be rolled back on an abort.
  */
 public interface SessionBytesStoreSupplier extends StoreSupplier<SessionStore<Bytes, byte[]>> {
 
-    /** Returns the time between the starts of two segments, which expire as a whole, in ms. */
+    /** Returns the time span of a segment, in ms. Each segment expires as a whole. */
     long segmentIntervalMs();
 
     /** Returns how long sessions are kept after their end, in ms of stream time. */

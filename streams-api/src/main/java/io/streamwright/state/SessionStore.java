@@ -6,20 +6,18 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store with a value for each key and session, kept as long as its retention says.
+ * A store with one value for each key and session.
  *
- * <p>The store's time is the highest end of a session that was put. What ends at that time less the retention, or before, is neither
- * found nor put any more. The store's time belongs to the task's transaction: an abort brings back what it had left behind.
+ * <p>A session expires when its end is at least the retention period before the latest session end written. Reads and
+ * writes ignore expired sessions. Expiry is transactional: an abort brings back the sessions that expired during the
+ * transaction.
  *
- * <p>Owner: the worker thread of its task.
- *
- * @param <K> the keys
- * @param <AGG> the values
+ * <p>Use it only on the task's worker thread.
  */
 public interface SessionStore<K, AGG> extends StateStore, ReadOnlySessionStore<K, AGG> {
 
     /**
-     * Returns the sessions of all keys that end in a range of times, both ends inside, in the order of time as far as the store has it.
+     * Returns all sessions that end in an inclusive time range, in time order as far as the store's layout provides it.
      *
      * @param earliestSessionEndTime in ms since the epoch
      * @param latestSessionEndTime in ms since the epoch

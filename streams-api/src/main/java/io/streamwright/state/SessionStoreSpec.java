@@ -8,18 +8,14 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is asked of a session store; what the engine builds it from. Immutable.
+ * The specification from which the engine builds a session store.
  *
- * @param name the store's name
- * @param supplier says how long sessions are kept and where: one of the house's, see {@link #builtIn()}
- * @param keySerde null: the configured default
- * @param valueSerde null: the configured default
- * @param format what is kept beside an aggregate: nothing or headers
- * @param loggingEnabled whether changes go to a changelog topic
- * @param logConfig settings of the changelog topic; empty if there is none
- * @param cachingEnabled whether table operators pass on one update for each session and transaction
- * @param <K> the keys
- * @param <V> the values
+ * @param supplier determines retention and location; must be {@linkplain #builtIn() built-in}
+ * @param keySerde null for the configured default
+ * @param valueSerde null for the configured default
+ * @param format plain or with headers
+ * @param logConfig the changelog topic's configuration; empty if logging is disabled
+ * @param cachingEnabled whether table operators emit only the last update per session and transaction
  */
 public record SessionStoreSpec<K, V>(
         String name,
@@ -32,7 +28,7 @@ public record SessionStoreSpec<K, V>(
         boolean cachingEnabled)
         implements StoreSpec<SessionStoreSpec<K, V>> {
 
-    /** Copies the settings of the changelog. */
+    /** Validates the specification and copies the changelog configuration. */
     public SessionStoreSpec {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("a store needs a name, got an empty one");
@@ -54,7 +50,7 @@ public record SessionStoreSpec<K, V>(
         return new SessionStoreSpec<>(supplier.name(), supplier, keySerde, valueSerde, format, true, Map.of(), false);
     }
 
-    /** Returns what is asked of a store of the house; empty if the program brought a supplier of its own. */
+    /** Returns the supplier if it is built-in, or empty if it is custom. */
     public Optional<BuiltInSessionStore> builtIn() {
         return supplier instanceof BuiltInSessionStore ours ? Optional.of(ours) : Optional.empty();
     }

@@ -3,13 +3,11 @@ package io.streamwright.state;
 import io.streamwright.processor.StateStore;
 
 /**
- * A store builder that says in full what it would build, so that the engine can build it around a transaction. What
- * {@link Stores} returns.
- *
- * @param <T> the store's type
+ * A store builder that exposes its specification, so that the engine can build a transactional store from it. All
+ * builders from {@link Stores} implement it.
  */
 public interface SpecifiedStoreBuilder<T extends StateStore> extends StoreBuilder<T> {
 
-    /** Returns what is asked of the store. */
+    /** Returns the store's specification. */
     StoreSpec<?> spec();
 }

@@ -11,18 +11,12 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The serdes of a store's keys and values with the topic that they are told. For stores that a program writes itself. Thread-safe if
- * the serdes are.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** The key and value serdes of a custom store, with the topic name to pass to them. Thread-safe if the serdes are. */
 public final class StateSerdes<K extends @Nullable Object, V extends @Nullable Object> {
-    /** How many bytes a timestamp takes. */
+    /** The size of a serialized timestamp, in bytes. */
     public static final int TIMESTAMP_SIZE = 8;
 
-    /** How many bytes a boolean takes. */
+    /** The size of a serialized boolean, in bytes. */
     public static final int BOOLEAN_SIZE = 1;
 
     private final String topic;
@@ -30,11 +24,9 @@ public final class StateSerdes<K extends @Nullable Object, V extends @Nullable O
     private final Serde<V> valueSerde;
 
     /**
-     * Puts serdes together.
+     * Creates an instance from the given serdes.
      *
-     * @param topic told to the serdes: the store's changelog
-     * @param keySerde serde of the keys
-     * @param valueSerde serde of the values
+     * @param topic the store's changelog topic, which is passed to the serdes
      */
     public StateSerdes(String topic, Serde<K> keySerde, Serde<V> valueSerde) {
         this.topic = requireNonNull(topic, "topic cannot be null");
@@ -43,12 +35,10 @@ public final class StateSerdes<K extends @Nullable Object, V extends @Nullable O
     }
 
     /**
-     * Puts Kafka's own serdes together.
+     * Creates an instance with Kafka's built-in serdes for the given classes.
      *
-     * @param topic told to the serdes: the store's changelog
-     * @param keyClass a class that {@link Serdes#serdeFrom} knows
-     * @param valueClass a class that {@link Serdes#serdeFrom} knows
-     * @throws IllegalArgumentException if it does not know one of them
+     * @param topic the store's changelog topic, which is passed to the serdes
+     * @throws IllegalArgumentException if {@link Serdes#serdeFrom} does not support one of the classes
      */
     public static <K, V> StateSerdes<K, V> withBuiltinTypes(String topic, Class<K> keyClass, Class<V> valueClass) {
         return new StateSerdes<>(topic, Serdes.serdeFrom(keyClass), Serdes.serdeFrom(valueClass));
@@ -84,68 +74,54 @@ public final class StateSerdes<K extends @Nullable Object, V extends @Nullable O
         return valueSerde.serializer();
     }
 
-    /** Returns the topic that the serdes are told. */
+    /** Returns the topic name that is passed to the serdes. */
     public String topic() {
         return topic;
     }
 
-    /** Returns the key of these bytes, as {@link #keyFrom(byte[], Headers)} without headers. */
+    /** Deserializes a key, using empty headers. */
     public K keyFrom(byte @Nullable [] rawKey) {
         return keyFrom(rawKey, new RecordHeaders());
     }
 
-    /**
-     * Returns the key of these bytes; what null means is the deserializer's to say.
-     *
-     * @param rawKey serialized key
-     * @param headers told to the deserializer
-     */
+    /** Deserializes a key. Null is also passed to the deserializer. */
     public K keyFrom(byte @Nullable [] rawKey, Headers headers) {
         return keySerde.deserializer().deserialize(topic, headers, rawKey);
     }
 
-    /** Returns the value of these bytes, as {@link #valueFrom(byte[], Headers)} without headers. */
+    /** Deserializes a value, using empty headers. */
     public V valueFrom(byte @Nullable [] rawValue) {
         return valueFrom(rawValue, new RecordHeaders());
     }
 
-    /**
-     * Returns the value of these bytes; what null means is the deserializer's to say.
-     *
-     * @param rawValue serialized value
-     * @param headers told to the deserializer
-     */
+    /** Deserializes a value. Null is also passed to the deserializer. */
     public V valueFrom(byte @Nullable [] rawValue, Headers headers) {
         return valueSerde.deserializer().deserialize(topic, headers, rawValue);
     }
 
-    /** Returns the bytes of a key, as {@link #rawKey(Object, Headers)} without headers. */
+    /** Serializes a key like {@link #rawKey(Object, Headers)}, using empty headers. */
     public byte[] rawKey(K key) {
         return rawKey(key, new RecordHeaders());
     }
 
     /**
-     * Returns the bytes of a key.
+     * Serializes a key, even a null one. The serializer may add headers.
      *
-     * @param key the key; what null means is the serializer's to say
-     * @param headers told to the serializer, which may add to them
-     * @throws StreamsException if the serializer is one for another type
+     * @throws StreamsException if the serializer does not match the key's type
      */
     public byte[] rawKey(K key, Headers headers) {
         return raw("key", keySerde.serializer(), key, headers);
     }
 
-    /** Returns the bytes of a value, as {@link #rawValue(Object, Headers)} without headers. */
+    /** Serializes a value like {@link #rawValue(Object, Headers)}, using empty headers. */
     public byte[] rawValue(V value) {
         return rawValue(value, new RecordHeaders());
     }
 
     /**
-     * Returns the bytes of a value.
+     * Serializes a value, even a null one. The serializer may add headers.
      *
-     * @param value the value; what null means is the serializer's to say
-     * @param headers told to the serializer, which may add to them
-     * @throws StreamsException if the serializer is one for another type
+     * @throws StreamsException if the serializer does not match the value's type
      */
     public byte[] rawValue(V value, Headers headers) {
         return raw("value", valueSerde.serializer(), value, headers);

@@ -3,18 +3,16 @@ package io.streamwright.state;
 import java.util.List;
 
 /**
- * Finds the stores of a name that can be asked now: one for each partition on this instance.
- *
- * <p>For those who write a {@link QueryableStoreType} of their own. Thread-safe.
+ * Finds the queryable partitions of a store on this instance, for implementations of {@link QueryableStoreType}.
+ * Thread-safe.
  */
 public interface StateStoreProvider {
 
     /**
-     * Returns the stores in the order of their partitions.
+     * Returns the local stores of the given name and type, ordered by partition.
      *
-     * @param storeName the store's name
-     * @param queryableStoreType how they are to be seen
-     * @throws io.streamwright.errors.InvalidStateStoreException if one of them is not ready, or there is none; its subclass says why
+     * @throws io.streamwright.errors.InvalidStateStoreException if there are none or one is not ready; the subclass
+     *     indicates the reason
      */
     <T> List<T> stores(String storeName, QueryableStoreType<T> queryableStoreType);
 }

@@ -1,6 +1,6 @@
 package io.streamwright.state;
 
-/** Where a store of the house keeps its committed content. */
+/** Where a built-in store keeps its committed data. */
 public enum StoreLocation {
     /** On disk, in the state directory: after a restart only the changelog's tail is restored. */
     PERSISTENT,

@@ -4,104 +4,55 @@ import io.streamwright.processor.StateStore;
 import java.util.ServiceLoader;
 import org.apache.kafka.common.utils.Bytes;
 
-/**
- * Has the stores of the house; found with {@link ServiceLoader}.
- *
- * <p>For the engine. Thread-safe.
- */
+/** The factory for the built-in stores, loaded with {@link ServiceLoader}. For internal use. Thread-safe. */
 public interface StoreProvider {
 
-    /**
-     * Makes a key-value store.
-     *
-     * @param spec what is asked of it; not timestamped
-     */
+    /** Creates a key-value store from a specification in the plain format. */
     <K, V> KeyValueStore<K, V> keyValueStore(KeyValueStoreSpec<K, V> spec);
 
-    /**
-     * Makes a key-value store with timestamps.
-     *
-     * @param spec what is asked of it; timestamped
-     */
+    /** Creates a key-value store from a specification in the timestamped format. */
     <K, V> TimestampedKeyValueStore<K, V> timestampedKeyValueStore(KeyValueStoreSpec<K, V> spec);
 
-    /**
-     * Makes a key-value store with timestamps and headers.
-     *
-     * @param spec what is asked of it; with headers
-     */
+    /** Creates a key-value store from a specification in the headers format. */
     <K, V> TimestampedKeyValueStoreWithHeaders<K, V> timestampedKeyValueStoreWithHeaders(KeyValueStoreSpec<K, V> spec);
 
-    /**
-     * Makes a store of bytes.
-     *
-     * @param name the store's name
-     * @param location where its content lies
-     */
+    /** Creates a key-value bytes store. */
     KeyValueStore<Bytes, byte[]> bytesStore(String name, StoreLocation location);
 
-    /**
-     * Makes a store of bytes that keeps the entries that were used last.
-     *
-     * @param supplier what is asked of it
-     */
+    /** Creates a bytes store that evicts the least recently used entry. */
     KeyValueStore<Bytes, byte[]> lruBytesStore(BuiltInLruStore supplier);
 
-    /**
-     * Makes a window store.
-     *
-     * @param spec what is asked of it; not timestamped
-     */
+    /** Creates a window store from a specification in the plain format. */
     <K, V> WindowStore<K, V> windowStore(WindowStoreSpec<K, V> spec);
 
-    /**
-     * Makes a window store with timestamps.
-     *
-     * @param spec what is asked of it; timestamped
-     */
+    /** Creates a window store from a specification in the timestamped format. */
     <K, V> TimestampedWindowStore<K, V> timestampedWindowStore(WindowStoreSpec<K, V> spec);
 
-    /**
-     * Makes a window store with timestamps and headers.
-     *
-     * @param spec what is asked of it; with headers
-     */
+    /** Creates a window store from a specification in the headers format. */
     <K, V> TimestampedWindowStoreWithHeaders<K, V> timestampedWindowStoreWithHeaders(WindowStoreSpec<K, V> spec);
 
-    /** Makes a window store of bytes. */
+    /** Creates a window bytes store. */
     WindowStore<Bytes, byte[]> windowBytesStore(BuiltInWindowStore supplier);
 
-    /** Makes a buffer in which updates wait for their time. */
+    /** Creates a suppression buffer for table updates. */
     <K, V> StateStore buffer(BufferStoreSpec<K, V> spec);
 
-    /**
-     * Makes a versioned store.
-     *
-     * @param spec what is asked of it
-     */
+    /** Creates a versioned store. */
     <K, V> VersionedKeyValueStore<K, V> versionedStore(VersionedStoreSpec<K, V> spec);
 
-    /** Makes a versioned store of bytes. */
+    /** Creates a versioned bytes store. */
     VersionedBytesStore versionedBytesStore(BuiltInVersionedStore supplier);
 
-    /** Makes a buffer of records. */
+    /** Creates a buffer for stream records. */
     StateStore recordBuffer(RecordBufferSpec<?, ?> spec);
 
-    /**
-     * Makes a session store.
-     *
-     * @param spec what is asked of it
-     */
+    /** Creates a session store. */
     <K, V> SessionStore<K, V> sessionStore(SessionStoreSpec<K, V> spec);
 
-    /**
-     * Makes a session store with headers.
-     *
-     * @param spec what is asked of it; with headers
-     */
+    /** Creates a session store from a specification in the headers format. */
     <K, V> SessionStoreWithHeaders<K, V> sessionStoreWithHeaders(SessionStoreSpec<K, V> spec);
 
-    /** Makes a session store of bytes. */
+    /** Creates a session bytes store. */
     SessionStore<Bytes, byte[]> sessionBytesStore(BuiltInSessionStore supplier);
 
     /**

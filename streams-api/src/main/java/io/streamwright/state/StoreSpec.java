@@ -8,9 +8,9 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is asked of a store; what the engine builds it from. Immutable.
+ * The immutable specification from which the engine builds a store.
  *
- * @param <S> the kind of specification itself
+ * @param <S> the implementing type
  */
 public sealed interface StoreSpec<S extends StoreSpec<S>>
         permits KeyValueStoreSpec,
@@ -31,12 +31,12 @@ public sealed interface StoreSpec<S extends StoreSpec<S>>
     @Nullable
     Serde<?> valueSerde();
 
-    /** Returns what is kept beside a value. */
+    /** Returns the value format: plain, timestamped or with headers. */
     default DslStoreFormat format() {
         return DslStoreFormat.PLAIN;
     }
 
-    /** Returns whether values are kept with their timestamps, and nothing else. */
+    /** Returns whether values are stored with timestamps but without headers. */
     default boolean timestamped() {
         return format() == DslStoreFormat.TIMESTAMPED;
     }
@@ -44,55 +44,51 @@ public sealed interface StoreSpec<S extends StoreSpec<S>>
     /** Returns whether changes go to a changelog topic. */
     boolean loggingEnabled();
 
-    /** Returns the settings of the changelog topic that the program gave; empty if there is none. */
+    /** Returns the user's configuration of the changelog topic; empty if logging is disabled. */
     Map<String, String> logConfig();
 
-    /** Returns whether table operators pass on one update for each key and transaction. */
+    /** Returns whether table operators emit only the last update per key and transaction. */
     boolean cachingEnabled();
 
-    /** Returns where the content lies; empty if the program brought a supplier of its own. */
+    /** Returns whether the data is on disk or in memory; empty for a custom supplier. */
     Optional<StoreLocation> location();
 
-    /** Returns how long entries are kept, in ms of stream time; empty if for ever. */
+    /** Returns how long entries are kept, in ms of stream time; empty if they never expire. */
     default OptionalLong retentionMs() {
         return OptionalLong.empty();
     }
 
-    /** Returns the same with a changelog topic of these settings. */
+    /** Returns a copy with logging enabled and the given changelog topic configuration. */
     S withChangelog(Map<String, String> config);
 
-    /** Returns the same without a changelog. */
+    /** Returns a copy with logging disabled. */
     S withoutChangelog();
 
-    /** Returns the same with caching on or off. */
+    /** Returns a copy with caching enabled or disabled. */
     S withCaching(boolean enabled);
 
-    /** Calls the case of this kind of store. */
+    /** Calls the visitor method for this store type. */
     <R> R match(Cases<R> cases);
 
-    /**
-     * One method for each kind of store.
-     *
-     * @param <R> the result
-     */
+    /** A visitor with one method for each store type. */
     interface Cases<R> {
 
-        /** For a store with one value for each key. */
+        /** Visits a key-value store. */
         <K, V> R keyValue(KeyValueStoreSpec<K, V> spec);
 
-        /** For a store with values for each key and start of a window. */
+        /** Visits a window store. */
         <K, V> R window(WindowStoreSpec<K, V> spec);
 
-        /** For a store with values for each key and session. */
+        /** Visits a session store. */
         <K, V> R session(SessionStoreSpec<K, V> spec);
 
-        /** For a buffer in which updates wait for their time. */
+        /** Visits a suppression buffer. */
         <K, V> R buffer(BufferStoreSpec<K, V> spec);
 
-        /** For a store with values for each key and time. */
+        /** Visits a versioned store. */
         <K, V> R versioned(VersionedStoreSpec<K, V> spec);
 
-        /** For a buffer of records. */
+        /** Visits a buffer for stream records. */
         <K, V> R recordBuffer(RecordBufferSpec<K, V> spec);
     }
 }

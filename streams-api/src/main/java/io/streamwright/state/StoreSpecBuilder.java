@@ -7,10 +7,7 @@ import java.util.function.Function;
 /**
  * Builds stores from a specification.
  *
- * <p>Owner: the thread that builds the topology; thread-safe once it is built, as nothing changes any more.
- *
- * @param <S> the kind of specification
- * @param <T> the store's type
+ * <p>Modified only by the thread that builds the topology, and safe to share afterwards.
  */
 final class StoreSpecBuilder<S extends StoreSpec<S>, T extends StateStore> implements SpecifiedStoreBuilder<T> {
 

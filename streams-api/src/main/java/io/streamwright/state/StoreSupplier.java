@@ -2,13 +2,7 @@ package io.streamwright.state;
 
 import io.streamwright.processor.StateStore;
 
-/**
- * Makes the innermost part of a store.
- *
- * <p>Called by any worker: it must be thread-safe.
- *
- * @param <T> the store's type
- */
+/** Supplies the underlying store that a {@link StoreBuilder} wraps. Must be thread-safe. */
 public interface StoreSupplier<T extends StateStore> {
 
     /** Returns the store's name. */
@@ -17,6 +11,6 @@ public interface StoreSupplier<T extends StateStore> {
     /** Returns a new store at each call. */
     T get();
 
-    /** Returns the word that names this kind of store in metrics. */
+    /** Returns the name of this store type in metrics. */
     String metricsScope();
 }

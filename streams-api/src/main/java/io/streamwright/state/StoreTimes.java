@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 
-/** Turns times that programs give into milliseconds. Thread-safe: holds nothing. */
+/** Converts time arguments to milliseconds. */
 final class StoreTimes {
 
     private StoreTimes() {}
 
     /**
-     * Returns a moment in ms since the epoch.
+     * Converts an instant to ms since the epoch.
      *
-     * @throws IllegalArgumentException if a long cannot tell it
+     * @throws IllegalArgumentException on overflow
      */
     static long ms(Instant time, String name) {
         try {
@@ -23,12 +23,12 @@ final class StoreTimes {
     }
 
     /**
-     * Returns a duration in ms.
+     * Converts a duration to ms.
      *
-     * @throws IllegalArgumentException if a long cannot tell it
+     * @throws IllegalArgumentException on overflow
      */
     static long ms(Duration duration, String name) {
-        // Programs outside of null-checking compilers call this too.
+        // User code may be compiled without null checking.
         Objects.requireNonNull(duration, name);
         try {
             return duration.toMillis();

@@ -7,7 +7,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where programs get stores from. Thread-safe: holds nothing.
+ * Factory methods for store suppliers and store builders.
  *
  * <pre>{@code
  * StoreBuilder<KeyValueStore<String, Long>> counts =
@@ -18,66 +18,47 @@ public final class Stores {
 
     private Stores() {}
 
-    /**
-     * Returns a supplier of stores on disk.
-     *
-     * @param name the store's name
-     */
+    /** Returns a supplier of persistent key-value stores. */
     public static KeyValueBytesStoreSupplier persistentKeyValueStore(String name) {
         return new BuiltInKeyValueStore(named(name), StoreLocation.PERSISTENT);
     }
 
-    /**
-     * Returns a supplier of stores on disk, for {@link #timestampedKeyValueStoreBuilder}.
-     *
-     * @param name the store's name
-     */
+    /** Returns a supplier of persistent key-value stores for {@link #timestampedKeyValueStoreBuilder}. */
     public static KeyValueBytesStoreSupplier persistentTimestampedKeyValueStore(String name) {
         return new BuiltInKeyValueStore(named(name), StoreLocation.PERSISTENT);
     }
 
     /**
-     * Returns a supplier of stores on disk that keep headers (KIP-1271), for {@link #timestampedKeyValueStoreWithHeadersBuilder} and for
-     * tables.
-     *
-     * @param name the store's name
+     * Returns a supplier of persistent key-value stores with headers (KIP-1271), for {@link
+     * #timestampedKeyValueStoreWithHeadersBuilder} and for tables.
      */
     public static KeyValueBytesStoreSupplier persistentTimestampedKeyValueStoreWithHeaders(String name) {
         return new BuiltInHeadersStore.KeyValue(new BuiltInKeyValueStore(named(name), StoreLocation.PERSISTENT));
     }
 
-    /**
-     * Returns a supplier of stores in memory.
-     *
-     * @param name the store's name
-     */
+    /** Returns a supplier of in-memory key-value stores. */
     public static KeyValueBytesStoreSupplier inMemoryKeyValueStore(String name) {
         return new BuiltInKeyValueStore(named(name), StoreLocation.IN_MEMORY);
     }
 
     /**
-     * Returns a supplier of stores in memory that keep the entries that were used last. An entry too many deletes the one that was
-     * written or read by its key least recently, with a deletion in the changelog, in the same transaction. Walking over a range and
-     * interactive queries use no entry. What a task used is taken back with its transaction; a restored store knows the order of writes
-     * alone.
+     * Returns a supplier of in-memory stores that evict the least recently used entry when they exceed their capacity.
+     * An eviction writes a tombstone to the changelog in the same transaction.
      *
-     * <p>The number holds for each task, and caching does not change it: there is no cache before the store as in Kafka Streams.
+     * <p>Writes and key lookups count as use; range scans and interactive queries do not. An abort rolls back the
+     * access order, and a restored store knows only the write order. Caching does not affect the capacity: unlike in
+     * Kafka Streams, there is no cache in front of the store.
      *
-     * @param name the store's name
-     * @param maxCacheSize how many entries the store of a task keeps
-     * @throws IllegalArgumentException if the number is negative
+     * @param maxCacheSize the maximum number of entries per task
+     * @throws IllegalArgumentException if {@code maxCacheSize} is negative
      */
     public static KeyValueBytesStoreSupplier lruMap(String name, int maxCacheSize) {
         return new BuiltInLruStore(named(name), maxCacheSize);
     }
 
     /**
-     * Returns a builder of stores that keep a value for each key. A changelog is written and caching is off, unless the builder
-     * is told otherwise.
-     *
-     * @param supplier where the content lies
-     * @param keySerde null: the configured default
-     * @param valueSerde null: the configured default
+     * Returns a key-value store builder with logging enabled and caching disabled. A null serde selects the configured
+     * default.
      */
     public static <K, V> StoreBuilder<KeyValueStore<K, V>> keyValueStoreBuilder(
             KeyValueBytesStoreSupplier supplier, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
@@ -87,12 +68,10 @@ public final class Stores {
     }
 
     /**
-     * Returns a builder of stores that keep a value and its timestamp for each key. A changelog is written and caching is off,
-     * unless the builder is told otherwise.
+     * Returns a timestamped key-value store builder with logging enabled and caching disabled. A null serde selects the
+     * configured default.
      *
-     * @param supplier where the content lies
-     * @param keySerde null: the configured default
-     * @param valueSerde of the value without the timestamp; null: the configured default
+     * @param valueSerde the serde of the value without its timestamp
      */
     public static <K, V> StoreBuilder<TimestampedKeyValueStore<K, V>> timestampedKeyValueStoreBuilder(
             KeyValueBytesStoreSupplier supplier, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
@@ -102,13 +81,11 @@ public final class Stores {
     }
 
     /**
-     * Returns a builder of stores that keep a value, its timestamp and its headers for each key (KIP-1271). A changelog is written and
-     * caching is off, unless the builder is told otherwise.
+     * Returns a builder of timestamped key-value stores with headers (KIP-1271), with logging enabled and caching
+     * disabled. A null serde selects the configured default.
      *
-     * @param supplier where the content lies; headers are kept whatever the supplier was made for
-     * @param keySerde null: the configured default
-     * @param valueSerde of the value without timestamp and headers; null: the configured default. It is handed the headers, and what it
-     *     adds to them is kept
+     * @param supplier the underlying store's supplier; it need not be a {@code WithHeaders} variant
+     * @param valueSerde the serde of the value alone; it receives the headers, and any that it adds are stored
      */
     public static <K, V>
             StoreBuilder<TimestampedKeyValueStoreWithHeaders<K, V>> timestampedKeyValueStoreWithHeadersBuilder(
@@ -119,13 +96,11 @@ public final class Stores {
     }
 
     /**
-     * Returns a supplier of window stores on disk.
+     * Returns a supplier of persistent window stores.
      *
-     * @param name the store's name
      * @param retentionPeriod how long a window is kept after its start, in stream time
-     * @param windowSize size of the windows
-     * @param retainDuplicates whether values of the same key and window are kept side by side
-     * @throws IllegalArgumentException if a period is negative, or windows are kept for less than their size
+     * @param retainDuplicates whether a key can have multiple values in one window
+     * @throws IllegalArgumentException if a duration is negative or the retention is shorter than the window size
      */
     public static WindowBytesStoreSupplier persistentWindowStore(
             String name, Duration retentionPeriod, Duration windowSize, boolean retainDuplicates)
@@ -134,13 +109,11 @@ public final class Stores {
     }
 
     /**
-     * Returns a supplier of window stores on disk, for {@link #timestampedWindowStoreBuilder}.
+     * Returns a supplier of persistent window stores for {@link #timestampedWindowStoreBuilder}.
      *
-     * @param name the store's name
      * @param retentionPeriod how long a window is kept after its start, in stream time
-     * @param windowSize size of the windows
-     * @param retainDuplicates whether values of the same key and window are kept side by side
-     * @throws IllegalArgumentException if a period is negative, or windows are kept for less than their size
+     * @param retainDuplicates whether a key can have multiple values in one window
+     * @throws IllegalArgumentException if a duration is negative or the retention is shorter than the window size
      */
     public static WindowBytesStoreSupplier persistentTimestampedWindowStore(
             String name, Duration retentionPeriod, Duration windowSize, boolean retainDuplicates)
@@ -149,14 +122,12 @@ public final class Stores {
     }
 
     /**
-     * Returns a supplier of window stores on disk that keep headers (KIP-1271), for {@link #timestampedWindowStoreWithHeadersBuilder} and
-     * for windowed tables.
+     * Returns a supplier of persistent window stores with headers (KIP-1271), for {@link
+     * #timestampedWindowStoreWithHeadersBuilder} and for windowed tables.
      *
-     * @param name the store's name
      * @param retentionPeriod how long a window is kept after its start, in stream time
-     * @param windowSize size of the windows
-     * @param retainDuplicates whether values of the same key and window are kept side by side
-     * @throws IllegalArgumentException if a period is negative, or windows are kept for less than their size
+     * @param retainDuplicates whether a key can have multiple values in one window
+     * @throws IllegalArgumentException if a duration is negative or the retention is shorter than the window size
      */
     public static WindowBytesStoreSupplier persistentTimestampedWindowStoreWithHeaders(
             String name, Duration retentionPeriod, Duration windowSize, boolean retainDuplicates)
@@ -166,13 +137,11 @@ public final class Stores {
     }
 
     /**
-     * Returns a supplier of window stores in memory.
+     * Returns a supplier of in-memory window stores.
      *
-     * @param name the store's name
      * @param retentionPeriod how long a window is kept after its start, in stream time
-     * @param windowSize size of the windows
-     * @param retainDuplicates whether values of the same key and window are kept side by side
-     * @throws IllegalArgumentException if a period is negative, or windows are kept for less than their size
+     * @param retainDuplicates whether a key can have multiple values in one window
+     * @throws IllegalArgumentException if a duration is negative or the retention is shorter than the window size
      */
     public static WindowBytesStoreSupplier inMemoryWindowStore(
             String name, Duration retentionPeriod, Duration windowSize, boolean retainDuplicates)
@@ -192,12 +161,8 @@ public final class Stores {
     }
 
     /**
-     * Returns a builder of stores that keep a value for each key and window. A changelog is written and caching is off, unless the
-     * builder is told otherwise.
-     *
-     * @param supplier where the content lies, and how long
-     * @param keySerde null: the configured default
-     * @param valueSerde null: the configured default
+     * Returns a window store builder with logging enabled and caching disabled. A null serde selects the configured
+     * default.
      */
     public static <K, V> StoreBuilder<WindowStore<K, V>> windowStoreBuilder(
             WindowBytesStoreSupplier supplier, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
@@ -207,12 +172,10 @@ public final class Stores {
     }
 
     /**
-     * Returns a builder of stores that keep a value and its timestamp for each key and window. A changelog is written and caching is
-     * off, unless the builder is told otherwise.
+     * Returns a timestamped window store builder with logging enabled and caching disabled. A null serde selects the
+     * configured default.
      *
-     * @param supplier where the content lies, and how long
-     * @param keySerde null: the configured default
-     * @param valueSerde of the value without the timestamp; null: the configured default
+     * @param valueSerde the serde of the value without its timestamp
      */
     public static <K, V> StoreBuilder<TimestampedWindowStore<K, V>> timestampedWindowStoreBuilder(
             WindowBytesStoreSupplier supplier, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
@@ -222,13 +185,11 @@ public final class Stores {
     }
 
     /**
-     * Returns a builder of stores that keep a value, its timestamp and its headers for each key and window (KIP-1271). A changelog is
-     * written and caching is off, unless the builder is told otherwise.
+     * Returns a builder of timestamped window stores with headers (KIP-1271), with logging enabled and caching
+     * disabled. A null serde selects the configured default.
      *
-     * @param supplier where the content lies, and how long; headers are kept whatever the supplier was made for
-     * @param keySerde null: the configured default
-     * @param valueSerde of the value without timestamp and headers; null: the configured default. It is handed the headers, and what it
-     *     adds to them is kept
+     * @param supplier the underlying store's supplier; it need not be a {@code WithHeaders} variant
+     * @param valueSerde the serde of the value alone; it receives the headers, and any that it adds are stored
      */
     public static <K, V> StoreBuilder<TimestampedWindowStoreWithHeaders<K, V>> timestampedWindowStoreWithHeadersBuilder(
             WindowBytesStoreSupplier supplier, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
@@ -276,12 +237,8 @@ public final class Stores {
     }
 
     /**
-     * Returns a builder of stores that keep a value for each key and session. A changelog is written and caching is off, unless the
-     * builder is told otherwise.
-     *
-     * @param supplier where the content lies, and how long
-     * @param keySerde null: the configured default
-     * @param valueSerde null: the configured default
+     * Returns a session store builder with logging enabled and caching disabled. A null serde selects the configured
+     * default.
      */
     public static <K, V> StoreBuilder<SessionStore<K, V>> sessionStoreBuilder(
             SessionBytesStoreSupplier supplier, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
@@ -291,13 +248,11 @@ public final class Stores {
     }
 
     /**
-     * Returns a builder of stores that keep a value and headers for each key and session (KIP-1271). A changelog is written and caching is
-     * off, unless the builder is told otherwise.
+     * Returns a builder of session stores with headers (KIP-1271), with logging enabled and caching disabled. A null
+     * serde selects the configured default.
      *
-     * @param supplier where the content lies, and how long; headers are kept whatever the supplier was made for
-     * @param keySerde null: the configured default
-     * @param valueSerde of the value without headers; null: the configured default. It is handed the headers, and what it adds to them is
-     *     kept
+     * @param supplier the underlying store's supplier; it need not be a {@code WithHeaders} variant
+     * @param valueSerde the serde of the value alone; it receives the headers, and any that it adds are stored
      */
     public static <K, V> StoreBuilder<SessionStoreWithHeaders<K, V>> sessionStoreWithHeadersBuilder(
             SessionBytesStoreSupplier supplier, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
@@ -319,12 +274,12 @@ public final class Stores {
     }
 
     /**
-     * Returns a supplier of versioned stores on disk (KIP-889).
+     * Returns a supplier of persistent versioned stores (KIP-889).
      *
-     * @param name the store's name
      * @param historyRetention how long older versions are kept, in stream time
-     * @param segmentInterval in what steps of stream time they are let go after that
-     * @throws IllegalArgumentException if the retention is negative, the interval not positive, or one too long for milliseconds
+     * @param segmentInterval the granularity with which expired versions are removed, in stream time
+     * @throws IllegalArgumentException if the retention is negative, the interval is not positive, or either overflows
+     *     a {@code long} in milliseconds
      */
     public static VersionedBytesStoreSupplier persistentVersionedKeyValueStore(
             String name, Duration historyRetention, Duration segmentInterval) {
@@ -348,12 +303,8 @@ public final class Stores {
     }
 
     /**
-     * Returns a builder of stores that keep the values of each key over time (KIP-889). A changelog is written unless the builder is told
-     * otherwise; it refuses caching.
-     *
-     * @param supplier where the content lies, and how long
-     * @param keySerde null: the configured default
-     * @param valueSerde null: the configured default
+     * Returns a versioned store builder (KIP-889) with logging enabled. Caching cannot be enabled. A null serde selects
+     * the configured default.
      */
     public static <K, V> StoreBuilder<VersionedKeyValueStore<K, V>> versionedKeyValueStoreBuilder(
             VersionedBytesStoreSupplier supplier, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
@@ -362,7 +313,7 @@ public final class Stores {
                 spec -> StoreProvider.installed().versionedStore(spec));
     }
 
-    // Programs outside of null-checking compilers call these methods too.
+    // User code may be compiled without null checking.
     private static String named(String name) {
         return Objects.requireNonNull(name, "name of a store must not be null");
     }

@@ -7,12 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Marks a store of bytes whose values begin with their timestamps (KIP-258). */
 public interface TimestampedBytesStore {
 
-    /**
-     * Returns a value as such a store has it, with a timestamp that says that none is known.
-     *
-     * @param plainValue a value without a timestamp; null if there is none
-     * @return -1 in 8 bytes, then the value; null for null
-     */
+    /** Prefixes a serialized plain value with the 8-byte timestamp -1, meaning unknown. Returns null for null. */
     static byte @Nullable [] convertToTimestampedFormat(byte @Nullable [] plainValue) {
         if (plainValue == null) {
             return null;

@@ -39,7 +39,7 @@ public final class ValueAndTimestamp<V extends @Nullable Object> {
         return new ValueAndTimestamp<>(value, timestamp);
     }
 
-    /** Returns the value of a pair; null if there is no pair or no value in it. */
+    /** Returns the wrapped value, or null if the argument or its value is null. */
     public static <V extends @Nullable Object> @Nullable V getValueOrNull(@Nullable ValueAndTimestamp<V> pair) {
         return pair == null ? null : pair.value;
     }

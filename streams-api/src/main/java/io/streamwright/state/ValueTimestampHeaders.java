@@ -6,12 +6,9 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value with the timestamp and the headers of the record that it came from (KIP-1271). As immutable as the value and the headers are:
- * a serializer may add to the headers when the value is stored.
+ * A value with its record's timestamp and headers (KIP-1271).
  *
- * <p>Owner: whoever has it; what it holds is not copied.
- *
- * @param <V> the value
+ * <p>Not thread-safe: the contents are not copied, and a serializer may add headers when the value is stored.
  */
 public final class ValueTimestampHeaders<V extends @Nullable Object> {
 
@@ -26,7 +23,7 @@ public final class ValueTimestampHeaders<V extends @Nullable Object> {
     }
 
     /**
-     * Puts a value with its timestamp and headers.
+     * Combines a value with its timestamp and headers.
      *
      * @param value the value
      * @param timestamp milliseconds since the epoch
@@ -39,7 +36,7 @@ public final class ValueTimestampHeaders<V extends @Nullable Object> {
     }
 
     /**
-     * Puts a value, or a deletion, with its timestamp and headers.
+     * Combines a possibly null value with its timestamp and headers.
      *
      * @param value the value; null for a deletion
      * @param timestamp milliseconds since the epoch
@@ -50,7 +47,7 @@ public final class ValueTimestampHeaders<V extends @Nullable Object> {
         return new ValueTimestampHeaders<>(value, timestamp, headers);
     }
 
-    /** Returns the value of what was put together; null if that is null or has no value. */
+    /** Returns the wrapped value, or null if the argument or its value is null. */
     public static <V extends @Nullable Object> @Nullable V getValueOrNull(
             @Nullable ValueTimestampHeaders<V> valueTimestampHeaders) {
         return valueTimestampHeaders == null ? null : valueTimestampHeaders.value;

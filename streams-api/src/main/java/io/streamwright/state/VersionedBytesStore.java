@@ -4,9 +4,9 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A versioned store of bytes (KIP-889). Values that it returns begin with their timestamp, in eight bytes.
+ * A versioned bytes store (KIP-889). Returned values are prefixed with their 8-byte timestamp.
  *
- * <p>Owner: the worker thread of its task.
+ * <p>Use it only on the task's worker thread.
  */
 public interface VersionedBytesStore extends KeyValueStore<Bytes, byte[]> {
 

@@ -1,10 +1,10 @@
 package io.streamwright.state;
 
 /**
- * Asks for versioned stores of bytes, around which the engine puts serdes and transactions (KIP-889). {@link Stores} has those of the
- * house; others are refused when the application starts, as what they hold could not be taken back by an abort.
+ * Supplies versioned bytes stores (KIP-889), which the engine wraps with serdes and transactions. Must be thread-safe.
  *
- * <p>Called by any worker: it must be thread-safe.
+ * <p>Use the built-in suppliers in {@link Stores}. Custom suppliers are rejected at startup, because their stores
+ * cannot be rolled back on an abort.
  */
 public interface VersionedBytesStoreSupplier extends KeyValueBytesStoreSupplier {
 

@@ -6,42 +6,39 @@ import org.apache.kafka.common.IsolationLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that keeps, for each key, the values it had over time (KIP-889).
+ * A store that keeps the history of each key's values (KIP-889).
  *
- * <p>A version holds from its timestamp on until the next version of its key. The store's time is the highest timestamp that was put.
- * Behind the store's time less its history retention nothing can be put, and no older versions are found; the newest version of a key
- * is kept for ever. The store's time belongs to the task's transaction: an abort brings back what it had left behind.
+ * <p>A version is valid from its timestamp until the key's next version. The history retention is measured back from
+ * the highest timestamp written. Older writes are ignored, and older history cannot be read, but the latest version of
+ * a key never expires. Expiry is transactional: an abort brings back the versions that expired during the transaction.
  *
- * <p>Owner: the worker thread of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Use it only on the task's worker thread.
  */
 public interface VersionedKeyValueStore<K, V> extends StateStore {
 
-    /** What {@link #put} returns for the newest version of a key. */
+    /** Returned by {@link #put} if the new version is the latest one of its key. */
     long PUT_RETURN_CODE_VALID_TO_UNDEFINED = -1L;
 
-    /** What {@link #put} returns if the timestamp lies behind the history retention, so that nothing was put. */
+    /** Returned by {@link #put} if the write was ignored because it is older than the history retention. */
     long PUT_RETURN_CODE_NOT_PUT = Long.MIN_VALUE;
 
     /**
-     * Adds a version of a key, in place of one with the same timestamp.
+     * Adds a version of a key, replacing any version with the same timestamp.
      *
-     * @param value null: the key has no value from then on
-     * @param timestamp from when on the value holds, in ms since the epoch
-     * @return from when on the value holds no longer, in ms since the epoch; {@link #PUT_RETURN_CODE_VALID_TO_UNDEFINED} if there is no
-     *     later version; {@link #PUT_RETURN_CODE_NOT_PUT} if nothing was put
+     * @param value the value, or null for a tombstone
+     * @param timestamp the time from which the version is valid, in ms since the epoch
+     * @return the timestamp of the next version; {@link #PUT_RETURN_CODE_VALID_TO_UNDEFINED} if there is none; {@link
+     *     #PUT_RETURN_CODE_NOT_PUT} if the write was ignored
      * @throws NullPointerException if the key is null
      * @throws IllegalArgumentException if the timestamp is negative
      */
     long put(K key, @Nullable V value, long timestamp);
 
     /**
-     * Says that a key has no value from a time on, until its next version.
+     * Deletes a key from the given timestamp until its next version.
      *
-     * @param timestamp in ms since the epoch; if it lies behind the history retention, nothing is changed
-     * @return the version that held at that time until now; null if there was none, or nothing was changed
+     * @param timestamp in ms since the epoch; the call is ignored if this is older than the history retention
+     * @return the version that was valid at the timestamp, or null if there was none or the call was ignored
      * @throws NullPointerException if the key is null
      * @throws IllegalArgumentException if the timestamp is negative
      */
@@ -58,17 +55,19 @@ public interface VersionedKeyValueStore<K, V> extends StateStore {
     VersionedRecord<V> get(K key);
 
     /**
-     * Returns the version of a key that held at a time.
+     * Returns the version of a key that was valid at the given time. For times older than the history retention, only
+     * the key's latest version is considered.
      *
      * @param asOfTimestamp in ms since the epoch
-     * @return null if there was none, or if it can no longer be known: then only the newest version is found
+     * @return null if no version is found
      * @throws NullPointerException if the key is null
      */
     @Nullable
     VersionedRecord<V> get(K key, long asOfTimestamp);
 
     /**
-     * Returns this store as queries of an isolation level see it, which is this store, see {@link ReadOnlyKeyValueStore#readOnly}.
+     * Returns this store, regardless of the isolation level (KIP-892). Interactive queries always see only committed
+     * data, and processors always see their own writes.
      */
     default VersionedKeyValueStore<K, V> readOnly(IsolationLevel isolationLevel) {
         Objects.requireNonNull(isolationLevel, "isolationLevel cannot be null");

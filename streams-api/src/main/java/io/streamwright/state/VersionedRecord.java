@@ -4,34 +4,28 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A version of a key's value, and the time in which it holds (KIP-889, KIP-960). Immutable, as long as the value is.
- *
- * @param <V> the value
- */
+/** One version of a key's value, with its validity interval (KIP-889, KIP-960). Immutable if the value is. */
 public final class VersionedRecord<V> {
     private final V value;
     private final long timestamp;
     private final Optional<Long> validTo;
 
     /**
-     * The newest version of a key, or one of which nobody knows how long it holds.
+     * Creates a version whose validity has no known end, such as the latest version of a key.
      *
-     * @param value the value
-     * @param timestamp from when on it holds, in ms since the epoch
-     * @throws NullPointerException if the value is null: a deletion is no version that can be read
+     * @param timestamp the start of validity, in ms since the epoch
+     * @throws NullPointerException if the value is null; tombstones are never returned as versions
      */
     public VersionedRecord(V value, long timestamp) {
         this(value, timestamp, Optional.empty());
     }
 
     /**
-     * A version with one after it.
+     * Creates a version that has been superseded.
      *
-     * @param value the value
-     * @param timestamp from when on it holds, in ms since the epoch
-     * @param validTo from when on it holds no longer, in ms since the epoch
-     * @throws NullPointerException if the value is null: a deletion is no version that can be read
+     * @param timestamp the start of validity, in ms since the epoch
+     * @param validTo the exclusive end of validity, in ms since the epoch
+     * @throws NullPointerException if the value is null; tombstones are never returned as versions
      */
     public VersionedRecord(V value, long timestamp, long validTo) {
         this(value, timestamp, Optional.of(validTo));
@@ -48,14 +42,14 @@ public final class VersionedRecord<V> {
         return value;
     }
 
-    /** Returns from when on the value holds, in ms since the epoch. */
+    /** Returns the time from which this version is valid, in ms since the epoch. */
     public long timestamp() {
         return timestamp;
     }
 
     /**
-     * Returns from when on the value holds no longer, in ms since the epoch; empty if it is the newest, and where a store is read by its own
-     * {@code get} and {@code delete}, which do not look for it.
+     * Returns the exclusive end of this version's validity, in ms since the epoch. Empty for the latest version, and
+     * for results of the store's {@code get} and {@code delete}, which do not look it up.
      */
     public Optional<Long> validTo() {
         return validTo;

@@ -6,16 +6,12 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is asked of a versioned store; what the engine builds it from. Immutable.
+ * The specification from which the engine builds a versioned store.
  *
- * @param name the store's name
- * @param supplier says how long versions are kept and where: one of the house's, see {@link #builtIn()}
- * @param keySerde null: the configured default
- * @param valueSerde null: the configured default
- * @param loggingEnabled whether changes go to a changelog topic
- * @param logConfig settings of the changelog topic; empty if there is none
- * @param <K> the keys
- * @param <V> the values
+ * @param supplier determines history retention and location; must be {@linkplain #builtIn() built-in}
+ * @param keySerde null for the configured default
+ * @param valueSerde null for the configured default
+ * @param logConfig the changelog topic's configuration; empty if logging is disabled
  */
 public record VersionedStoreSpec<K, V>(
         String name,
@@ -26,7 +22,7 @@ public record VersionedStoreSpec<K, V>(
         Map<String, String> logConfig)
         implements StoreSpec<VersionedStoreSpec<K, V>> {
 
-    /** Copies the settings of the changelog. */
+    /** Validates the specification and copies the changelog configuration. */
     public VersionedStoreSpec {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("a store needs a name, got an empty one");
@@ -40,18 +36,17 @@ public record VersionedStoreSpec<K, V>(
         return new VersionedStoreSpec<>(supplier.name(), supplier, keySerde, valueSerde, true, Map.of());
     }
 
-    /** Returns what is asked of a store of the house; empty if the program brought a supplier of its own. */
+    /** Returns the supplier if it is built-in, or empty if it is custom. */
     public Optional<BuiltInVersionedStore> builtIn() {
         return supplier instanceof BuiltInVersionedStore ours ? Optional.of(ours) : Optional.empty();
     }
 
-    /** Values are kept beside their timestamps, which the store is ordered by. */
     @Override
     public Optional<StoreLocation> location() {
         return builtIn().map(BuiltInVersionedStore::location);
     }
 
-    /** Every version counts: none is held back. */
+    /** Returns false, because a cache would drop intermediate versions. */
     @Override
     public boolean cachingEnabled() {
         return false;
@@ -68,9 +63,9 @@ public record VersionedStoreSpec<K, V>(
     }
 
     /**
-     * Returns the same.
+     * Returns this specification unchanged.
      *
-     * @throws IllegalStateException if caching is asked for
+     * @throws IllegalStateException if {@code enabled} is true
      */
     @Override
     public VersionedStoreSpec<K, V> withCaching(boolean enabled) {

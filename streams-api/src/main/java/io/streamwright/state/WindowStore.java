@@ -6,23 +6,21 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store with a value for each key and start of a window, kept as long as its retention says.
+ * A store with one value for each key and window start time.
  *
- * <p>The store's time is the highest start of a window that was put. What starts at that time less the retention, or before, is
- * neither found nor put any more. The store's time belongs to the task's transaction: an abort brings back what it had left behind.
+ * <p>A window expires when its start is at least the retention period before the latest window start written. Reads and
+ * writes ignore expired windows. Expiry is transactional: an abort brings back the windows that expired during the
+ * transaction.
  *
- * <p>Owner: the worker thread of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Use it only on the task's worker thread.
  */
 public interface WindowStore<K, V> extends StateStore, ReadOnlyWindowStore<K, V> {
 
     /**
-     * Sets the value of a key in one window. In a store that keeps values of the same key and window side by side, adds one.
+     * Sets the value of a key in one window, or adds a value if the store retains duplicates.
      *
-     * @param value null deletes; a store that keeps values side by side leaves it aside
-     * @param windowStartTimestamp start of the window, in ms since the epoch
+     * @param value null deletes the entry, but is ignored if the store retains duplicates
+     * @param windowStartTimestamp in ms since the epoch
      * @throws NullPointerException if the key is null
      */
     void put(K key, @Nullable V value, long windowStartTimestamp);

@@ -1,11 +1,9 @@
 package io.streamwright.state;
 
 /**
- * Walks through the windows of one key: the starts of the windows, in ms since the epoch, and their values. It must be closed.
+ * An iterator over the windows of one key. Its keys are window start times, in ms since the epoch.
  *
- * <p>Owner: the thread that asked for it.
- *
- * @param <V> the values
+ * <p>It must be closed. Use it only on the thread that opened it.
  */
 public interface WindowStoreIterator<V> extends KeyValueIterator<Long, V> {
 

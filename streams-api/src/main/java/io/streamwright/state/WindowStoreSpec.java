@@ -8,18 +8,13 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is asked of a window store; what the engine builds it from. Immutable.
+ * The specification from which the engine builds a window store.
  *
- * @param name the store's name
- * @param supplier says how long windows are kept and where: one of the house's, see {@link #builtIn()}
- * @param keySerde null: the configured default
- * @param valueSerde null: the configured default; that of the value without timestamp and headers
- * @param format what is kept beside a value: says which kind of window store it is
- * @param loggingEnabled whether changes go to a changelog topic
- * @param logConfig settings of the changelog topic; empty if there is none
- * @param cachingEnabled whether table operators pass on one update for each window and transaction
- * @param <K> the keys
- * @param <V> the values; without timestamps and headers
+ * @param supplier determines retention and location; must be {@linkplain #builtIn() built-in}
+ * @param keySerde null for the configured default
+ * @param valueSerde the serde of the value without timestamp and headers; null for the configured default
+ * @param logConfig the changelog topic's configuration; empty if logging is disabled
+ * @param cachingEnabled whether table operators emit only the last update per window and transaction
  */
 public record WindowStoreSpec<K, V>(
         String name,
@@ -32,7 +27,7 @@ public record WindowStoreSpec<K, V>(
         boolean cachingEnabled)
         implements StoreSpec<WindowStoreSpec<K, V>> {
 
-    /** Copies the settings of the changelog. */
+    /** Validates the specification and copies the changelog configuration. */
     public WindowStoreSpec {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("a store needs a name, got an empty one");
@@ -50,7 +45,7 @@ public record WindowStoreSpec<K, V>(
         return new WindowStoreSpec<>(supplier.name(), supplier, keySerde, valueSerde, format, true, Map.of(), false);
     }
 
-    /** Returns what is asked of a store of the house; empty if the program brought a supplier of its own. */
+    /** Returns the supplier if it is built-in, or empty if it is custom. */
     public Optional<BuiltInWindowStore> builtIn() {
         return supplier instanceof BuiltInWindowStore ours ? Optional.of(ours) : Optional.empty();
     }

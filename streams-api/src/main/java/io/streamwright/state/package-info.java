@@ -1,7 +1,7 @@
 /**
- * State stores as programs see them, and how a program asks for one.
+ * State store interfaces, suppliers and builders.
  *
- * <p>Stores are used on the worker thread that owns their task. The stores themselves live in another module and are found with
+ * <p>Stores are used on their task's worker thread. The implementations are in another module and are loaded with
  * {@link java.util.ServiceLoader}. May use {@code processor} and {@code errors}.
  */
 @NullMarked
