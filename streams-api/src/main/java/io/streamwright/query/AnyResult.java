@@ -4,13 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What answers and refusals have in common.
- *
- * <p>Owner: the thread that asks, then the one that reads.
- *
- * @param <R> what the answer is
- */
+/** The base class of successful and failed query results. Not thread-safe. */
 abstract class AnyResult<R> implements QueryResult<R> {
     private final List<String> executionInfo = new ArrayList<>();
     private @Nullable Position position;

@@ -1,17 +1,17 @@
 package io.streamwright.query;
 
-/** Why a partition of a store did not answer. */
+/** The reason why a query failed on a store partition. */
 public enum FailureReason {
-    /** Its kind of store has no answer to this kind of question. */
+    /** The store does not support this query type. */
     UNKNOWN_QUERY_TYPE,
-    /** The store is being opened or restored, which the message tells more about: ask again later. */
+    /** The store is being opened or restored; see the failure message. Retry later. */
     NOT_ACTIVE,
-    /** The store has not seen yet what the request's {@link PositionBound} asks for: ask again later. */
+    /** The store has not yet reached the request's {@link PositionBound}. Retry later. */
     NOT_UP_TO_BOUND,
-    /** The partition is not on this instance, or its task is moving: ask its owner, or again later. */
+    /** The partition is not on this instance, or its task is migrating. Query its owner or retry later. */
     NOT_PRESENT,
     /** The store has no such partition. */
     DOES_NOT_EXIST,
-    /** Something failed; the message says what. */
+    /** The store failed while executing the query; see the failure message. */
     STORE_EXCEPTION
 }

@@ -2,11 +2,7 @@ package io.streamwright.query;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * An answer. Owner: as of any result.
- *
- * @param <R> what the answer is
- */
+/** A successful query result. Not thread-safe. */
 final class GivenAnswer<R> extends AnyResult<R> {
     private final @Nullable R result;
 

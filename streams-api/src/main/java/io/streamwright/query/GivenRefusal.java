@@ -3,11 +3,7 @@ package io.streamwright.query;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A refusal. Owner: as of any result.
- *
- * @param <R> what the answer would be
- */
+/** A failed query result. Not thread-safe. */
 final class GivenRefusal<R> extends AnyResult<R> {
     private final FailureReason reason;
     private final String message;

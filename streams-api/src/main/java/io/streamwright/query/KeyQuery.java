@@ -2,14 +2,7 @@ package io.streamwright.query;
 
 import java.util.Objects;
 
-/**
- * Asks a key-value store for the value of a key; the answer is null if there is none. A store with timestamps answers without them.
- *
- * <p>Immutable.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** Queries a key-value store for the value of a key, without its timestamp. The result is null if the key is absent. */
 public final class KeyQuery<K, V> implements Query<V> {
 
     private final K key;
@@ -20,12 +13,12 @@ public final class KeyQuery<K, V> implements Query<V> {
         this.skipCache = skipCache;
     }
 
-    /** Asks for a key. */
+    /** Creates a query for the given key. */
     public static <K, V> KeyQuery<K, V> withKey(K key) {
         return new KeyQuery<>(key, false);
     }
 
-    /** Asks to pass by the cache, which changes nothing here: caches do not hold what a query may not see. */
+    /** Returns a copy with the skip-cache flag set. The flag has no effect, because queries only see committed data. */
     public KeyQuery<K, V> skipCache() {
         return new KeyQuery<>(key, true);
     }
@@ -35,7 +28,7 @@ public final class KeyQuery<K, V> implements Query<V> {
         return key;
     }
 
-    /** Returns whether the cache is to be passed by. */
+    /** Returns whether the skip-cache flag is set. */
     public boolean isSkipCache() {
         return skipCache;
     }

@@ -7,13 +7,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a versioned store for the versions of a key that hold at some time in a range, both ends included (KIP-968); the newest first, unless
- * told otherwise. Versions that were replaced before the store's history begins are left out.
- *
- * <p>Immutable.
- *
- * @param <K> the keys
- * @param <V> the values
+ * Queries a versioned store for the versions of a key that were valid at any point in an inclusive time range
+ * (KIP-968). By default the latest version comes first. Versions superseded before the retained history begins are
+ * omitted.
  */
 public final class MultiVersionedKeyQuery<K, V> implements Query<VersionedRecordIterator<V>> {
 
@@ -29,35 +25,27 @@ public final class MultiVersionedKeyQuery<K, V> implements Query<VersionedRecord
         this.order = order;
     }
 
-    /** Asks for all versions of a key. */
+    /** Creates a query for all versions of a key. */
     public static <K, V> MultiVersionedKeyQuery<K, V> withKey(K key) {
         return new MultiVersionedKeyQuery<>(key, null, null, ResultOrder.ANY);
     }
 
-    /**
-     * Leaves out what holds no longer at a time.
-     *
-     * @param fromTime null: leaves nothing out
-     */
+    /** Returns a copy that omits versions already superseded at the given time. Null removes the bound. */
     public MultiVersionedKeyQuery<K, V> fromTime(@Nullable Instant fromTime) {
         return new MultiVersionedKeyQuery<>(key, fromTime, to, order);
     }
 
-    /**
-     * Leaves out what does not hold yet at a time.
-     *
-     * @param toTime null: leaves nothing out
-     */
+    /** Returns a copy that omits versions that became valid after the given time. Null removes the bound. */
     public MultiVersionedKeyQuery<K, V> toTime(@Nullable Instant toTime) {
         return new MultiVersionedKeyQuery<>(key, from, toTime, order);
     }
 
-    /** Asks for the newest version first. */
+    /** Returns a copy that orders versions newest first. */
     public MultiVersionedKeyQuery<K, V> withDescendingTimestamps() {
         return new MultiVersionedKeyQuery<>(key, from, to, ResultOrder.DESCENDING);
     }
 
-    /** Asks for the oldest version first. */
+    /** Returns a copy that orders versions oldest first. */
     public MultiVersionedKeyQuery<K, V> withAscendingTimestamps() {
         return new MultiVersionedKeyQuery<>(key, from, to, ResultOrder.ASCENDING);
     }
@@ -67,17 +55,17 @@ public final class MultiVersionedKeyQuery<K, V> implements Query<VersionedRecord
         return key;
     }
 
-    /** Returns the begin of the range; empty: from the first version on. */
+    /** Returns the start of the time range, or empty if unbounded. */
     public Optional<Instant> fromTime() {
         return Optional.ofNullable(from);
     }
 
-    /** Returns the end of the range; empty: up to the newest version. */
+    /** Returns the end of the time range, or empty if unbounded. */
     public Optional<Instant> toTime() {
         return Optional.ofNullable(to);
     }
 
-    /** Returns in which order the versions are to come. */
+    /** Returns the requested order of the results. */
     public ResultOrder resultOrder() {
         return order;
     }

@@ -7,11 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a store has come: by topic and partition, the offset up to which input has taken effect on it, that offset included.
+ * The progress of a store: for each input topic partition, the last offset that the store reflects.
  *
- * <p>A position grows by {@link #withComponent} and {@link #merge}, which never take anything back.
- *
- * <p>Thread-safe.
+ * <p>Mutable and thread-safe. {@link #withComponent} and {@link #merge} only ever advance offsets.
  */
 public class Position {
 
@@ -19,7 +17,7 @@ public class Position {
 
     private Position() {}
 
-    /** Returns a position before all input. */
+    /** Returns a new position without offsets. */
     public static Position emptyPosition() {
         return new Position();
     }
@@ -38,26 +36,22 @@ public class Position {
         return position;
     }
 
-    /**
-     * Adds an offset, unless the position has come further already.
-     *
-     * @return this
-     */
+    /** Advances a partition to the given offset, unless it is already further ahead. Returns this position. */
     public Position withComponent(String topic, int partition, long offset) {
         offsets.computeIfAbsent(topic, any -> new ConcurrentHashMap<>()).merge(partition, offset, Math::max);
         return this;
     }
 
-    /** Returns another position of the same offsets. */
+    /** Returns an independent copy. */
     public Position copy() {
         return fromMap(offsets);
     }
 
     /**
-     * Adds the offsets of another position, where it has come further.
+     * Merges another position into this one, keeping the higher offset of each partition.
      *
-     * @param other null for none
-     * @return this
+     * @param other ignored if null
+     * @return this position
      */
     public Position merge(@Nullable Position other) {
         if (other != null) {
@@ -67,18 +61,18 @@ public class Position {
         return this;
     }
 
-    /** Returns the topics it knows of. */
+    /** Returns the topics for which this position has offsets. */
     public Set<String> getTopics() {
         return Collections.unmodifiableSet(offsets.keySet());
     }
 
-    /** Returns the offsets of a topic, by partition; empty if it knows none. */
+    /** Returns the offsets of a topic by partition; empty for an unknown topic. */
     public Map<Integer, Long> getPartitionPositions(String topic) {
         Map<Integer, Long> known = offsets.get(topic);
         return known == null ? Map.of() : Collections.unmodifiableMap(known);
     }
 
-    /** Returns whether it knows of no topic. */
+    /** Returns whether this position has no offsets. */
     public boolean isEmpty() {
         return offsets.isEmpty();
     }
@@ -88,7 +82,7 @@ public class Position {
         return this == other || (other instanceof Position that && offsets.equals(that.offsets));
     }
 
-    /** Not supported, as a position can grow. */
+    /** Throws {@link UnsupportedOperationException}, because positions are mutable and cannot be hash keys. */
     @Override
     public int hashCode() {
         throw new UnsupportedOperationException("a position can grow, so it cannot be a key");

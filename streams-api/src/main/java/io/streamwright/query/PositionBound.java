@@ -2,11 +2,7 @@ package io.streamwright.query;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * How far a store must have come to answer.
- *
- * <p>Immutable.
- */
+/** The minimum position that a store must have reached to serve a query. Immutable. */
 public class PositionBound {
 
     private final Position position;
@@ -15,17 +11,17 @@ public class PositionBound {
         this.position = position;
     }
 
-    /** Asks for nothing. */
+    /** Returns a bound that every position satisfies. */
     public static PositionBound unbounded() {
         return new PositionBound(Position.emptyPosition());
     }
 
-    /** Asks for a position; what it has of other partitions than the store's does not count. */
+    /** Returns a bound at the given position. A store ignores the offsets of partitions other than its own. */
     public static PositionBound at(Position position) {
         return new PositionBound(position.copy());
     }
 
-    /** Returns whether nothing is asked for. */
+    /** Returns whether every position satisfies this bound. */
     public boolean isUnbounded() {
         return position.isEmpty();
     }
@@ -40,7 +36,7 @@ public class PositionBound {
         return this == other || (other instanceof PositionBound that && position.equals(that.position));
     }
 
-    /** Not supported, as that of a position is not. */
+    /** Throws {@link UnsupportedOperationException}, because positions are mutable and cannot be hash keys. */
     @Override
     public int hashCode() {
         throw new UnsupportedOperationException("a bound has a position, so it cannot be a key");

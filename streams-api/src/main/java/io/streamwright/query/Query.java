@@ -1,8 +1,9 @@
 package io.streamwright.query;
 
 /**
- * A question to a store. Stores answer those of this package; to any other they say {@link FailureReason#UNKNOWN_QUERY_TYPE}.
+ * An interactive query on a store. Built-in stores support the queries in this package, and fail any other with {@link
+ * FailureReason#UNKNOWN_QUERY_TYPE}.
  *
- * @param <R> what the answer is
+ * @param <R> the result type
  */
 public interface Query<R> {}

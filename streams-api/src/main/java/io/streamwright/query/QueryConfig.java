@@ -3,38 +3,34 @@ package io.streamwright.query;
 import java.util.Objects;
 import org.apache.kafka.common.IsolationLevel;
 
-/**
- * How a store is to answer, whatever the question.
- *
- * <p>Immutable.
- */
+/** Execution options that apply to all query types. */
 public class QueryConfig {
 
     private final boolean collectExecutionInfo;
     private final IsolationLevel isolationLevel;
 
-    /** The same with {@link IsolationLevel#READ_UNCOMMITTED}. */
+    /** Creates options with {@link IsolationLevel#READ_UNCOMMITTED}. */
     public QueryConfig(boolean collectExecutionInfo) {
         this(collectExecutionInfo, IsolationLevel.READ_UNCOMMITTED);
     }
 
     /**
-     * Says how to answer.
+     * Creates options.
      *
-     * @param collectExecutionInfo whether to say who did what, see {@link QueryResult#getExecutionInfo}
-     * @param isolationLevel what may be seen (KIP-892); queries from outside of the topology see committed data only, with either level
+     * @param collectExecutionInfo whether to record execution details, see {@link QueryResult#getExecutionInfo}
+     * @param isolationLevel the requested level (KIP-892); interactive queries see only committed data at either level
      */
     public QueryConfig(boolean collectExecutionInfo, IsolationLevel isolationLevel) {
         this.collectExecutionInfo = collectExecutionInfo;
         this.isolationLevel = Objects.requireNonNull(isolationLevel, "isolationLevel cannot be null");
     }
 
-    /** Returns whether to say who did what. */
+    /** Returns whether execution details are recorded. */
     public boolean isCollectExecutionInfo() {
         return collectExecutionInfo;
     }
 
-    /** Returns what may be seen. */
+    /** Returns the requested isolation level. */
     public IsolationLevel getIsolationLevel() {
         return isolationLevel;
     }

@@ -4,30 +4,20 @@ import io.streamwright.processor.StateStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What one partition of a store answered.
- *
- * <p>Owner: the thread that asks, then the one that reads.
- *
- * @param <R> what the answer is
- */
+/** The result of a query on one store partition. Not thread-safe. */
 public interface QueryResult<R> {
 
-    /**
-     * Makes an answer.
-     *
-     * @param result what was asked for; null if that is the answer
-     */
+    /** Creates a successful result, whose value may be null. */
     static <R> QueryResult<R> forResult(@Nullable R result) {
         return new GivenAnswer<>(result);
     }
 
-    /** Makes a refusal. */
+    /** Creates a failed result. */
     static <R> QueryResult<R> forFailure(FailureReason failureReason, String failureMessage) {
         return new GivenRefusal<>(failureReason, failureMessage);
     }
 
-    /** Makes a refusal: the store knows no answer to this kind of question. */
+    /** Creates a failed result for a query type that the store does not support. */
     static <R> QueryResult<R> forUnknownQueryType(Query<R> query, StateStore store) {
         return forFailure(
                 FailureReason.UNKNOWN_QUERY_TYPE,
@@ -36,11 +26,9 @@ public interface QueryResult<R> {
     }
 
     /**
-     * Makes a refusal: the store has not come far enough.
+     * Creates a failed result for a store that has not reached the position bound.
      *
-     * @param currentPosition how far it is
-     * @param positionBound how far it must be
-     * @param partition the store's; null if the store is not open yet
+     * @param partition the store's partition, or null if the store is not open yet
      */
     static <R> QueryResult<R> notUpToBound(
             Position currentPosition, PositionBound positionBound, @Nullable Integer partition) {
@@ -52,43 +40,43 @@ public interface QueryResult<R> {
                                 + positionBound);
     }
 
-    /** Adds a line about who did what. */
+    /** Adds a line of execution details. */
     void addExecutionInfo(String message);
 
-    /** Says how far the store was when it answered. */
+    /** Sets the store's position at the time of the query. */
     void setPosition(Position position);
 
-    /** Returns whether there is an answer. */
+    /** Returns whether the query succeeded. */
     boolean isSuccess();
 
-    /** Returns whether there is none. */
+    /** Returns whether the query failed. */
     boolean isFailure();
 
-    /** Returns who did what, if the request asked for it; otherwise empty. */
+    /** Returns the execution details; empty unless the request enabled them. */
     List<String> getExecutionInfo();
 
-    /** Returns how far the store was when it answered; null if that was not said. */
+    /** Returns the store's position at the time of the query, or null if it was not set. */
     @Nullable
     Position getPosition();
 
     /**
-     * Returns why there is no answer.
+     * Returns the reason for the failure.
      *
-     * @throws IllegalArgumentException if there is one
+     * @throws IllegalArgumentException if the query succeeded
      */
     FailureReason getFailureReason();
 
     /**
-     * Returns why there is no answer, in words.
+     * Returns a description of the failure.
      *
-     * @throws IllegalArgumentException if there is one
+     * @throws IllegalArgumentException if the query succeeded
      */
     String getFailureMessage();
 
     /**
-     * Returns the answer, which may be null.
+     * Returns the result, which may be null.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the query failed
      */
     @Nullable
     R getResult();

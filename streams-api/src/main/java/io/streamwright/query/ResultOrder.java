@@ -1,11 +1,11 @@
 package io.streamwright.query;
 
-/** In which order the entries of an answer come. */
+/** The order of the entries in a query result. */
 public enum ResultOrder {
-    /** As it comes; stores of this engine then go upwards. */
+    /** No particular order. Built-in stores return keys in ascending order and versions newest first. */
     ANY,
-    /** From the lowest serialized key, or the earliest time, upwards. */
+    /** Ascending by serialized key or by timestamp. */
     ASCENDING,
-    /** From the highest serialized key, or the latest time, downwards. */
+    /** Descending by serialized key or by timestamp. */
     DESCENDING
 }

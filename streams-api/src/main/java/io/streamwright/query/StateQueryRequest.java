@@ -7,18 +7,16 @@ import org.apache.kafka.common.IsolationLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A question to a store, and what may answer it (KIP-796): all of its partitions on this instance, unless it is said otherwise.
+ * An immutable request to run a query on a store (KIP-796). By default it covers all partitions on this instance.
  *
- * <p>Immutable.
- *
- * @param <R> what the answer of a partition is
+ * @param <R> the result type of one partition
  */
 public class StateQueryRequest<R> {
 
     private final String storeName;
     private final Query<R> query;
     private final PositionBound positionBound;
-    /** Null: all. */
+    /** Null selects all local partitions. */
     private final @Nullable Set<Integer> partitions;
 
     private final boolean executionInfo;
@@ -42,41 +40,44 @@ public class StateQueryRequest<R> {
         this.isolationLevel = isolationLevel;
     }
 
-    /** Begins a request to a store. */
+    /** Starts building a request for the named store. */
     public static InStore inStore(String name) {
         return new InStore(Objects.requireNonNull(name, "name cannot be null"));
     }
 
-    /** Lets only those partitions answer that have come so far. */
+    /** Returns a copy that fails on partitions that have not reached the given bound. */
     public StateQueryRequest<R> withPositionBound(PositionBound newPositionBound) {
         Objects.requireNonNull(newPositionBound, "positionBound cannot be null");
         return new StateQueryRequest<>(
                 storeName, query, newPositionBound, partitions, executionInfo, active, isolationLevel);
     }
 
-    /** Asks all partitions on this instance. */
+    /** Returns a copy that queries all partitions on this instance. */
     public StateQueryRequest<R> withAllPartitions() {
         return new StateQueryRequest<>(storeName, query, positionBound, null, executionInfo, active, isolationLevel);
     }
 
-    /** Asks some partitions; one that is not on this instance gets a refusal. */
+    /** Returns a copy that queries the given partitions. Those not on this instance yield a failed result. */
     public StateQueryRequest<R> withPartitions(Set<Integer> newPartitions) {
         return new StateQueryRequest<>(
                 storeName, query, positionBound, Set.copyOf(newPartitions), executionInfo, active, isolationLevel);
     }
 
-    /** Asks to be told who did what, see {@link QueryResult#getExecutionInfo}. */
+    /** Returns a copy that records execution details, see {@link QueryResult#getExecutionInfo}. */
     public StateQueryRequest<R> enableExecutionInfo() {
         return new StateQueryRequest<>(storeName, query, positionBound, partitions, true, active, isolationLevel);
     }
 
-    /** Lets only tasks at work answer: none that is being restored, and no copy. A bound of the position then does not count. */
+    /**
+     * Returns a copy that only running active tasks may serve, not standby or restoring tasks. The position bound is
+     * then ignored.
+     */
     public StateQueryRequest<R> requireActive() {
         return new StateQueryRequest<>(
                 storeName, query, positionBound, partitions, executionInfo, true, isolationLevel);
     }
 
-    /** Says what may be seen (KIP-892). Committed data is seen, and nothing else, with either level. */
+    /** Returns a copy with the given isolation level (KIP-892). Queries see only committed data at either level. */
     public StateQueryRequest<R> withIsolationLevel(IsolationLevel newIsolationLevel) {
         Objects.requireNonNull(newIsolationLevel, "isolationLevel cannot be null");
         return new StateQueryRequest<>(
@@ -88,25 +89,25 @@ public class StateQueryRequest<R> {
         return storeName;
     }
 
-    /** Returns how far a partition must have come to answer. */
+    /** Returns the position that a partition must have reached to serve the query. */
     public PositionBound getPositionBound() {
         return positionBound;
     }
 
-    /** Returns the question. */
+    /** Returns the query. */
     public Query<R> getQuery() {
         return query;
     }
 
-    /** Returns whether all partitions on this instance are asked. */
+    /** Returns whether the request covers all partitions on this instance. */
     public boolean isAllPartitions() {
         return partitions == null;
     }
 
     /**
-     * Returns the partitions that are asked.
+     * Returns the partitions to query.
      *
-     * @throws IllegalStateException if all are
+     * @throws IllegalStateException if the request covers all partitions
      */
     public Set<Integer> getPartitions() {
         Set<Integer> some = partitions;
@@ -116,22 +117,22 @@ public class StateQueryRequest<R> {
         return some;
     }
 
-    /** Returns whether it is asked who did what. */
+    /** Returns whether execution details are recorded. */
     public boolean executionInfoEnabled() {
         return executionInfo;
     }
 
-    /** Returns whether only tasks at work may answer. */
+    /** Returns whether only running active tasks may serve the query. */
     public boolean isRequireActive() {
         return active;
     }
 
-    /** Returns what may be seen; empty for what {@code default.interactive.query.isolation.level} says. */
+    /** Returns the isolation level, or empty if {@code default.interactive.query.isolation.level} applies. */
     public Optional<IsolationLevel> isolationLevel() {
         return Optional.ofNullable(isolationLevel);
     }
 
-    /** A request without a question yet. Immutable. */
+    /** A partly built request, which has a store name but no query yet. */
     public static class InStore {
 
         private final String name;
@@ -140,7 +141,7 @@ public class StateQueryRequest<R> {
             this.name = name;
         }
 
-        /** Asks the store. */
+        /** Creates a request to run the given query on the store. */
         public <R> StateQueryRequest<R> withQuery(Query<R> query) {
             return new StateQueryRequest<>(
                     name,

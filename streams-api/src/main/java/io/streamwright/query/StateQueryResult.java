@@ -7,37 +7,36 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the partitions of a store answered.
+ * The results of a query on the partitions of a store. Not thread-safe.
  *
- * <p>Owner: the thread that asks, then the one that reads.
- *
- * @param <R> what the answer of a partition is
+ * @param <R> the result type of one partition
  */
 public class StateQueryResult<R> {
 
     private final Map<Integer, QueryResult<R>> partitionResults = new TreeMap<>();
     private @Nullable QueryResult<R> globalResult;
 
-    /** Makes a result without answers. */
+    /** Creates an empty result. */
     public StateQueryResult() {}
 
-    /** Sets the answer of a global store, which has no partitions. */
+    /** Sets the result of a global store, which has no partitions. */
     public void setGlobalResult(QueryResult<R> newGlobalResult) {
         this.globalResult = newGlobalResult;
     }
 
-    /** Adds the answer of a partition. */
+    /** Adds the result of a partition. */
     public void addResult(int partition, QueryResult<R> result) {
         partitionResults.put(partition, result);
     }
 
-    /** Returns the answers by partition. */
+    /** Returns the results by partition. */
     public Map<Integer, QueryResult<R>> getPartitionResults() {
         return Collections.unmodifiableMap(partitionResults);
     }
 
     /**
-     * Returns the answer to a question that only one partition can answer, such as that for a key: the one that is a refusal or not null.
+     * Returns the only partition result that is a failure or has a non-null value. Use it for queries that match at
+     * most one partition, such as a key lookup.
      *
      * @return null if there is none
      * @throws IllegalArgumentException if there are several
@@ -52,12 +51,12 @@ public class StateQueryResult<R> {
         return given.isEmpty() ? null : given.get(0);
     }
 
-    /** Returns the answer of a global store; null if it is none. */
+    /** Returns the result of a global store, or null if the store is not global. */
     public @Nullable QueryResult<R> getGlobalResult() {
         return globalResult;
     }
 
-    /** Returns how far the partitions were that said so, all together; a {@link PositionBound} for a later question. */
+    /** Returns the merged positions of all results, for use as the {@link PositionBound} of a later query. */
     public Position getPosition() {
         Position position = Position.emptyPosition();
         QueryResult<R> global = globalResult;

@@ -3,14 +3,7 @@ package io.streamwright.query;
 import io.streamwright.state.ValueAndTimestamp;
 import java.util.Objects;
 
-/**
- * Asks a key-value store with timestamps for the value of a key and its timestamp; the answer is null if there is none.
- *
- * <p>Immutable.
- *
- * @param <K> the keys
- * @param <V> the values without timestamps
- */
+/** Queries a timestamped key-value store for a key's value and timestamp. The result is null if the key is absent. */
 public final class TimestampedKeyQuery<K, V> implements Query<ValueAndTimestamp<V>> {
 
     private final K key;
@@ -21,12 +14,12 @@ public final class TimestampedKeyQuery<K, V> implements Query<ValueAndTimestamp<
         this.skipCache = skipCache;
     }
 
-    /** Asks for a key. */
+    /** Creates a query for the given key. */
     public static <K, V> TimestampedKeyQuery<K, V> withKey(K key) {
         return new TimestampedKeyQuery<>(key, false);
     }
 
-    /** Asks to pass by the cache, which changes nothing here, see {@link KeyQuery#skipCache}. */
+    /** Returns a copy with the skip-cache flag set. The flag has no effect, because queries only see committed data. */
     public TimestampedKeyQuery<K, V> skipCache() {
         return new TimestampedKeyQuery<>(key, true);
     }
@@ -36,7 +29,7 @@ public final class TimestampedKeyQuery<K, V> implements Query<ValueAndTimestamp<
         return key;
     }
 
-    /** Returns whether the cache is to be passed by. */
+    /** Returns whether the skip-cache flag is set. */
     public boolean isSkipCache() {
         return skipCache;
     }

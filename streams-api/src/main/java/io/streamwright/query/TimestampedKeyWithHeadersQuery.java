@@ -4,12 +4,8 @@ import io.streamwright.processor.api.ReadOnlyRecord;
 import java.util.Objects;
 
 /**
- * Asks a key-value store with headers for the value of a key, its timestamp and its headers; the answer is null if there is none.
- *
- * <p>Immutable.
- *
- * @param <K> the keys
- * @param <V> the values without timestamps and headers
+ * Queries a key-value store with headers for a key's value, timestamp and headers. The result is null if the key is
+ * absent.
  */
 public final class TimestampedKeyWithHeadersQuery<K, V> implements Query<ReadOnlyRecord<K, V>> {
 
@@ -21,12 +17,12 @@ public final class TimestampedKeyWithHeadersQuery<K, V> implements Query<ReadOnl
         this.skipCache = skipCache;
     }
 
-    /** Asks for a key. */
+    /** Creates a query for the given key. */
     public static <K, V> TimestampedKeyWithHeadersQuery<K, V> withKey(K key) {
         return new TimestampedKeyWithHeadersQuery<>(key, false);
     }
 
-    /** Asks to pass by the cache, which changes nothing here, see {@link KeyQuery#skipCache}. */
+    /** Returns a copy with the skip-cache flag set. The flag has no effect, because queries only see committed data. */
     public TimestampedKeyWithHeadersQuery<K, V> skipCache() {
         return new TimestampedKeyWithHeadersQuery<>(key, true);
     }
@@ -36,7 +32,7 @@ public final class TimestampedKeyWithHeadersQuery<K, V> implements Query<ReadOnl
         return key;
     }
 
-    /** Returns whether the cache is to be passed by. */
+    /** Returns whether the skip-cache flag is set. */
     public boolean isSkipCache() {
         return skipCache;
     }

@@ -6,14 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Asks a key-value store with timestamps for the entries between two keys, both included.
- *
- * <p>Immutable.
- *
- * @param <K> the keys
- * @param <V> the values without timestamps
- */
+/** Queries a timestamped key-value store for the entries in an inclusive key range. */
 public final class TimestampedRangeQuery<K, V> implements Query<KeyValueIterator<K, ValueAndTimestamp<V>>> {
 
     private final @Nullable K lower;
@@ -26,54 +19,49 @@ public final class TimestampedRangeQuery<K, V> implements Query<KeyValueIterator
         this.order = order;
     }
 
-    /**
-     * Asks for the keys between two.
-     *
-     * @param lower null: from the first on
-     * @param upper null: up to the last
-     */
+    /** Creates a query for an inclusive key range. A null bound leaves that end open. */
     public static <K, V> TimestampedRangeQuery<K, V> withRange(@Nullable K lower, @Nullable K upper) {
         return new TimestampedRangeQuery<>(lower, upper, ResultOrder.ANY);
     }
 
-    /** Asks for the keys up to one. */
+    /** Creates a query for the keys up to and including {@code upper}. */
     public static <K, V> TimestampedRangeQuery<K, V> withUpperBound(K upper) {
         return new TimestampedRangeQuery<>(
                 null, Objects.requireNonNull(upper, "upper cannot be null"), ResultOrder.ANY);
     }
 
-    /** Asks for the keys from one on. */
+    /** Creates a query for {@code lower} and all higher keys. */
     public static <K, V> TimestampedRangeQuery<K, V> withLowerBound(K lower) {
         return new TimestampedRangeQuery<>(
                 Objects.requireNonNull(lower, "lower cannot be null"), null, ResultOrder.ANY);
     }
 
-    /** Asks for all keys. */
+    /** Creates a query for all keys. */
     public static <K, V> TimestampedRangeQuery<K, V> withNoBounds() {
         return new TimestampedRangeQuery<>(null, null, ResultOrder.ANY);
     }
 
-    /** Asks for the highest serialized key first. */
+    /** Returns a copy that orders results by serialized key, descending. */
     public TimestampedRangeQuery<K, V> withDescendingKeys() {
         return new TimestampedRangeQuery<>(lower, upper, ResultOrder.DESCENDING);
     }
 
-    /** Asks for the lowest serialized key first. */
+    /** Returns a copy that orders results by serialized key, ascending. */
     public TimestampedRangeQuery<K, V> withAscendingKeys() {
         return new TimestampedRangeQuery<>(lower, upper, ResultOrder.ASCENDING);
     }
 
-    /** Returns the first key; empty: from the first on. */
+    /** Returns the inclusive lower bound, or empty if unbounded. */
     public Optional<K> lowerBound() {
         return Optional.ofNullable(lower);
     }
 
-    /** Returns the last key; empty: up to the last. */
+    /** Returns the inclusive upper bound, or empty if unbounded. */
     public Optional<K> upperBound() {
         return Optional.ofNullable(upper);
     }
 
-    /** Returns in which order the keys are to come. */
+    /** Returns the requested order of the results. */
     public ResultOrder resultOrder() {
         return order;
     }

@@ -6,14 +6,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Asks a window store with headers for the windows of a key that start in a range of times, both ends included, the earliest first.
- *
- * <p>Immutable.
- *
- * @param <K> the keys
- * @param <V> the values without timestamps and headers
- */
+/** Queries a window store with headers for a key's windows that start in an inclusive time range, earliest first. */
 public final class TimestampedWindowKeyWithHeadersQuery<K, V> implements Query<ReadOnlyRecordIterator<Windowed<K>, V>> {
 
     private final K key;
@@ -26,7 +19,7 @@ public final class TimestampedWindowKeyWithHeadersQuery<K, V> implements Query<R
         this.timeTo = Objects.requireNonNull(timeTo, "timeTo cannot be null");
     }
 
-    /** Asks for the windows of a key by when they start. */
+    /** Creates a query for the windows of a key that start in an inclusive time range. */
     public static <K, V> TimestampedWindowKeyWithHeadersQuery<K, V> withKeyAndWindowStartRange(
             K key, Instant timeFrom, Instant timeTo) {
         return new TimestampedWindowKeyWithHeadersQuery<>(key, timeFrom, timeTo);
@@ -37,12 +30,12 @@ public final class TimestampedWindowKeyWithHeadersQuery<K, V> implements Query<R
         return key;
     }
 
-    /** Returns the earliest start; never empty. */
+    /** Returns the earliest window start time to include; never empty. */
     public Optional<Instant> timeFrom() {
         return Optional.of(timeFrom);
     }
 
-    /** Returns the latest start; never empty. */
+    /** Returns the latest window start time to include; never empty. */
     public Optional<Instant> timeTo() {
         return Optional.of(timeTo);
     }

@@ -8,13 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a window store with headers for the windows of all keys that start in a range of times, both ends included; or a session store with
- * headers for the sessions of a key, whose records have the session's end as timestamp.
- *
- * <p>Immutable.
- *
- * @param <K> the keys
- * @param <V> the values without timestamps and headers
+ * Queries a window store with headers for all windows that start in an inclusive time range, or a session store with
+ * headers for the sessions of a key. A session's record has the session end as its timestamp.
  */
 public final class TimestampedWindowRangeWithHeadersQuery<K, V>
         implements Query<ReadOnlyRecordIterator<Windowed<K>, V>> {
@@ -30,13 +25,13 @@ public final class TimestampedWindowRangeWithHeadersQuery<K, V>
         this.timeTo = timeTo;
     }
 
-    /** Asks a session store for the sessions of a key. */
+    /** Creates a session store query for the sessions of a key. */
     public static <K, V> TimestampedWindowRangeWithHeadersQuery<K, V> withKey(K key) {
         return new TimestampedWindowRangeWithHeadersQuery<>(
                 Objects.requireNonNull(key, "key cannot be null"), null, null);
     }
 
-    /** Asks a window store for windows by when they start. */
+    /** Creates a window store query for all windows that start in an inclusive time range. */
     public static <K, V> TimestampedWindowRangeWithHeadersQuery<K, V> withWindowStartRange(
             Instant timeFrom, Instant timeTo) {
         return new TimestampedWindowRangeWithHeadersQuery<>(
@@ -45,17 +40,17 @@ public final class TimestampedWindowRangeWithHeadersQuery<K, V>
                 Objects.requireNonNull(timeTo, "timeTo cannot be null"));
     }
 
-    /** Returns the key; empty if all keys are asked for. */
+    /** Returns the key, or empty for a query by time range. */
     public Optional<K> key() {
         return Optional.ofNullable(key);
     }
 
-    /** Returns the earliest start; empty if a key is asked for. */
+    /** Returns the earliest window start time to include, or empty for a query by key. */
     public Optional<Instant> timeFrom() {
         return Optional.ofNullable(timeFrom);
     }
 
-    /** Returns the latest start; empty if a key is asked for. */
+    /** Returns the latest window start time to include, or empty for a query by key. */
     public Optional<Instant> timeTo() {
         return Optional.ofNullable(timeTo);
     }

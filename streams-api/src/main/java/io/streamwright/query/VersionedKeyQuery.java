@@ -7,13 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a versioned store for the version of a key that holds at a time, the newest one unless told otherwise (KIP-960); the answer is null
- * if there is none.
- *
- * <p>Immutable.
- *
- * @param <K> the keys
- * @param <V> the values
+ * Queries a versioned store for one version of a key, by default the latest (KIP-960). The result is null if there is
+ * no such version.
  */
 public final class VersionedKeyQuery<K, V> implements Query<VersionedRecord<V>> {
 
@@ -25,12 +20,12 @@ public final class VersionedKeyQuery<K, V> implements Query<VersionedRecord<V>> 
         this.asOf = asOf;
     }
 
-    /** Asks for the newest version of a key. */
+    /** Creates a query for the latest version of a key. */
     public static <K, V> VersionedKeyQuery<K, V> withKey(K key) {
         return new VersionedKeyQuery<>(key, null);
     }
 
-    /** Asks for the version that holds at a time. */
+    /** Returns a copy that queries the version that was valid at the given time. */
     public VersionedKeyQuery<K, V> asOf(Instant asOfTimestamp) {
         return new VersionedKeyQuery<>(key, Objects.requireNonNull(asOfTimestamp, "asOfTimestamp cannot be null"));
     }
@@ -40,7 +35,7 @@ public final class VersionedKeyQuery<K, V> implements Query<VersionedRecord<V>> 
         return key;
     }
 
-    /** Returns the time; empty for the newest version. */
+    /** Returns the time to query, or empty for the latest version. */
     public Optional<Instant> asOfTimestamp() {
         return Optional.ofNullable(asOf);
     }

@@ -6,13 +6,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Asks a window store for the windows of a key that start in a range of times, both ends included, the earliest first. A store with
- * timestamps answers with pairs of value and timestamp.
+ * Queries a window store for a key's windows that start in an inclusive time range, earliest first.
  *
- * <p>Immutable.
- *
- * @param <K> the keys
- * @param <V> the values as they are stored
+ * @param <V> the stored value type, which is {@code ValueAndTimestamp} for a timestamped store
  */
 public class WindowKeyQuery<K, V> implements Query<WindowStoreIterator<V>> {
 
@@ -26,7 +22,7 @@ public class WindowKeyQuery<K, V> implements Query<WindowStoreIterator<V>> {
         this.timeTo = Objects.requireNonNull(timeTo, "timeTo cannot be null");
     }
 
-    /** Asks for the windows of a key by when they start. */
+    /** Creates a query for the windows of a key that start in an inclusive time range. */
     public static <K, V> WindowKeyQuery<K, V> withKeyAndWindowStartRange(K key, Instant timeFrom, Instant timeTo) {
         return new WindowKeyQuery<>(key, timeFrom, timeTo);
     }
@@ -36,12 +32,12 @@ public class WindowKeyQuery<K, V> implements Query<WindowStoreIterator<V>> {
         return key;
     }
 
-    /** Returns the earliest start; never empty. */
+    /** Returns the earliest window start time to include; never empty. */
     public Optional<Instant> getTimeFrom() {
         return Optional.of(timeFrom);
     }
 
-    /** Returns the latest start; never empty. */
+    /** Returns the latest window start time to include; never empty. */
     public Optional<Instant> getTimeTo() {
         return Optional.of(timeTo);
     }

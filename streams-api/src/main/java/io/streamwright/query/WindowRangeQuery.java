@@ -8,13 +8,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a window store for the windows of all keys that start in a range of times, both ends included; or a session store for the sessions
- * of a key. A store with timestamps answers with pairs of value and timestamp.
+ * Queries a window store for all windows that start in an inclusive time range, or a session store for the sessions of
+ * a key.
  *
- * <p>Immutable.
- *
- * @param <K> the keys
- * @param <V> the values as they are stored
+ * @param <V> the stored value type, which is {@code ValueAndTimestamp} for a timestamped store
  */
 public class WindowRangeQuery<K, V> implements Query<KeyValueIterator<Windowed<K>, V>> {
 
@@ -28,12 +25,12 @@ public class WindowRangeQuery<K, V> implements Query<KeyValueIterator<Windowed<K
         this.timeTo = timeTo;
     }
 
-    /** Asks a session store for the sessions of a key. */
+    /** Creates a session store query for the sessions of a key. */
     public static <K, V> WindowRangeQuery<K, V> withKey(K key) {
         return new WindowRangeQuery<>(Objects.requireNonNull(key, "key cannot be null"), null, null);
     }
 
-    /** Asks a window store for windows by when they start. */
+    /** Creates a window store query for all windows that start in an inclusive time range. */
     public static <K, V> WindowRangeQuery<K, V> withWindowStartRange(Instant timeFrom, Instant timeTo) {
         return new WindowRangeQuery<>(
                 null,
@@ -41,17 +38,17 @@ public class WindowRangeQuery<K, V> implements Query<KeyValueIterator<Windowed<K
                 Objects.requireNonNull(timeTo, "timeTo cannot be null"));
     }
 
-    /** Returns the key; empty if all keys are asked for. */
+    /** Returns the key, or empty for a query by time range. */
     public Optional<K> getKey() {
         return Optional.ofNullable(key);
     }
 
-    /** Returns the earliest start; empty if a key is asked for. */
+    /** Returns the earliest window start time to include, or empty for a query by key. */
     public Optional<Instant> getTimeFrom() {
         return Optional.ofNullable(timeFrom);
     }
 
-    /** Returns the latest start; empty if a key is asked for. */
+    /** Returns the latest window start time to include, or empty for a query by key. */
     public Optional<Instant> getTimeTo() {
         return Optional.ofNullable(timeTo);
     }

@@ -1,7 +1,7 @@
 /**
- * Questions to state stores and their answers (KIP-796): what programs ask with {@code StreamsApp.query}.
+ * Interactive queries and their results, for {@code StreamsApp.query} (KIP-796).
  *
- * <p>Values only; asked and read by any thread. May use {@code state} and {@code processor}.
+ * <p>Queries are immutable, and any thread may run them. May use {@code state} and {@code processor}.
  */
 @NullMarked
 package io.streamwright.query;
