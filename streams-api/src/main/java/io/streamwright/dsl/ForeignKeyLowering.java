@@ -46,9 +46,8 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the nodes, topics and the store of one join by a foreign key, all but the table of its results.
- *
- * <p>Owner: one build of a program.
+ * Adds the nodes, topics and subscription store of a foreign-key join to the topology. The caller adds the result
+ * table.
  */
 final class ForeignKeyLowering {
     private final ForeignKeyJoin node;
@@ -76,7 +75,7 @@ final class ForeignKeyLowering {
                 untyped(node.relation().rightSerdes().key()));
     }
 
-    /** Adds everything, in the order in which Kafka Streams does: it decides how sub-topologies are numbered. */
+    /** Adds the nodes in the same order as Kafka Streams, since the order determines sub-topology numbers. */
     void lower() {
         addRegistration();
         addAnswering();
@@ -178,7 +177,7 @@ final class ForeignKeyLowering {
                 null));
     }
 
-    /** What comes from a source has to meet the rows of a table. */
+    /** Requires a source to be co-partitioned with the sources of a table. */
     private void copartition(String source, int table) {
         Set<String> sources = new HashSet<>(plan.sourceNames(table));
         sources.add(source);
@@ -193,7 +192,7 @@ final class ForeignKeyLowering {
         return new AnswerDeserializer<>(values == null ? null : values.deserializer());
     }
 
-    @SuppressWarnings("unchecked") // the program's types are checked where it is written
+    @SuppressWarnings("unchecked") // types were checked at the DSL call
     private BiFunction<Object, Object, @Nullable Object> foreignKey() {
         return (BiFunction<Object, Object, @Nullable Object>) node.relation().foreignKey();
     }

@@ -4,13 +4,9 @@ import io.streamwright.dsl.plan.ForeignKeyJoin;
 import io.streamwright.dsl.settings.NamedSettings;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Names the nodes, topics and the store of a join by a foreign key, as Kafka Streams does.
- *
- * <p>Owner: one call of the DSL.
- */
+/** Generates the same node, topic and store names for a foreign-key join as Kafka Streams. */
 final class ForeignKeyNames {
-    /** What the generated names of the results' node and store start with. */
+    /** The prefix of the generated names of the result node and store. */
     static final String RESULT = "KTABLE-FK-JOIN-OUTPUT-";
 
     private static final String SUBSCRIPTION = "KTABLE-FK-JOIN-SUBSCRIPTION-";
@@ -28,7 +24,7 @@ final class ForeignKeyNames {
         this.given = given;
     }
 
-    /** Names everything; takes numbers in the order of the calls. */
+    /** Generates all names. The order of the calls determines their numbers. */
     static ForeignKeyJoin.Names of(PlanRecorder recorder, @Nullable String given) {
         ForeignKeyNames names = new ForeignKeyNames(recorder, given);
         ForeignKeyJoin.Registration registration = new ForeignKeyJoin.Registration(

@@ -74,9 +74,8 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a plan into a topology of sources, processors, sinks and stores.
- *
- * <p>Owner: one build of a program.
+ * Translates a logical plan into a topology of sources, processors, sinks and stores. Used for one build, on one
+ * thread.
  */
 final class Lowering implements PlanNode.Cases {
     private final Plan plan;
@@ -98,12 +97,9 @@ final class Lowering implements PlanNode.Cases {
     }
 
     /**
-     * Rewrites a plan and lowers it.
+     * Optimizes a plan and adds its nodes to an empty topology.
      *
-     * @param plan the program as written
-     * @param optimizations what the program asks for
-     * @param topology without nodes, to add them to
-     * @throws io.streamwright.errors.TopologyException if names, topics or stores of the program contradict each other
+     * @throws io.streamwright.errors.TopologyException if names, topics or stores conflict
      */
     static Topology lower(Plan plan, Set<Optimization> optimizations, Topology topology) {
         Lowering lowering = new Lowering(Rewriting.rewrite(plan, optimizations), topology);
@@ -212,7 +208,7 @@ final class Lowering implements PlanNode.Cases {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the program's types are checked where it is written
+    @SuppressWarnings("unchecked") // types were checked at the DSL call
     public void tableJoin(TableJoin node) {
         ValueJoiner<@Nullable Object, @Nullable Object, @Nullable Object> joiner =
                 (ValueJoiner<@Nullable Object, @Nullable Object, @Nullable Object>) node.joiner();
@@ -328,7 +324,7 @@ final class Lowering implements PlanNode.Cases {
         graph.addStore(node.builder(), List.of());
     }
 
-    /** Adds the processor of a table, and its store if it is kept. Returns whether it is. */
+    /** Adds a table's processor and its store, if any. Returns whether the table is materialized. */
     private boolean addTable(TableNode node, TableOperation operation, List<String> parents) {
         Optional<Materialization> store = roles.storeOf(node);
         List<StoreBuilder<?>> builders = store.<List<StoreBuilder<?>>>map(

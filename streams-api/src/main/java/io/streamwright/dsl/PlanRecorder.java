@@ -19,30 +19,29 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes down what a program calls, and names what it leaves without a name.
+ * Records DSL calls as plan nodes, generating names where the user gave none.
  *
- * <p>Generated names are numbered in one sequence for nodes and stores. A number is also taken where the program gives a name, and at
- * some places without any need: generated names, and with them topics, must stay what Kafka Streams makes them.
+ * <p>Node and store names are numbered from one counter. Some calls consume a number without using it, for example when
+ * the user provides a name, so that generated names and internal topics match those of Kafka Streams.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Not thread-safe.
  */
 final class PlanRecorder {
-    /** Prefixes that end like this are generated names, not the program's. */
+    /** Distinguishes generated topic prefixes from user-provided ones. */
     private static final Pattern GENERATED = Pattern.compile("KSTREAM.*-[0-9]{10}");
 
     private final Map<Integer, PlanNode> nodes = new LinkedHashMap<>();
 
-    /** The repartition step that joins without a name share, by the node whose output the stream is. */
+    /** The repartition step shared by a stream's unnamed joins, by the stream's node id. */
     private final Map<Integer, Repartition> joined = new HashMap<>();
 
-    /** Where the program asked for a node, by the node's name. */
+    /** The location in user code that created each node, by node name. */
     private final Map<String, CallSite> callSites = new HashMap<>();
 
     private final Set<String> generated = new HashSet<>();
     private int nextNumber;
     private int nextId;
 
-    /** Starts an empty plan. */
     PlanRecorder() {}
 
     /** Returns what was recorded so far. */
@@ -50,7 +49,7 @@ final class PlanRecorder {
         return Plan.of(nodes.values());
     }
 
-    /** Records the node that is made for the next identity. Returns it. */
+    /** Creates a node with the next id, records it and returns it. */
     <N extends PlanNode> N add(IntFunction<N> node) {
         N made = node.apply(nextId++);
         nodes.put(made.id(), made);
@@ -66,11 +65,10 @@ final class PlanRecorder {
     }
 
     /**
-     * Returns the repartition step by which a stream is joined: that of the join before, if neither has a name of its own.
+     * Returns the repartition step for a join. An unnamed join reuses the step of the stream's previous join.
      *
-     * @param origin the node whose output the stream is
-     * @param named whether the join has a name of its own
-     * @param step records a step
+     * @param origin the id of the node that produces the stream
+     * @param step records a new step
      */
     Repartition joinStep(int origin, boolean named, Supplier<Repartition> step) {
         Repartition before = joined.get(origin);
@@ -89,30 +87,30 @@ final class PlanRecorder {
         return located(name);
     }
 
-    /** Returns the given name of a node, or generates one; takes a number in both cases. */
+    /** Returns the given node name, or a generated one if it is null. Consumes a number in both cases. */
     String nodeName(@Nullable String given, String prefix) {
         String generated = nodeName(prefix);
         return given != null ? located(given) : generated;
     }
 
-    /** Takes down where the program is. */
+    /** Records the current call site in user code for a node. */
     private String located(String node) {
         CallSite.here().ifPresent(site -> callSites.putIfAbsent(node, site));
         return node;
     }
 
-    /** Returns where the program asked for each node, by the node's name. */
+    /** Returns the location in user code that created each node, by node name. */
     Map<String, CallSite> callSites() {
         return Map.copyOf(callSites);
     }
 
-    /** Takes down a name that was made of a generated one. Returns it. */
+    /** Registers and returns a name that was derived from a generated name. */
     String generated(String name) {
         generated.add(name);
         return name;
     }
 
-    /** Returns all names that were generated, also those that nothing has. */
+    /** Returns all generated names, including unused ones. */
     GeneratedNames generatedNames() {
         return new GeneratedNames(generated);
     }

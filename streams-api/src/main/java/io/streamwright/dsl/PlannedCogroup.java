@@ -41,13 +41,10 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several grouped streams with their aggregators. All aggregations share the topics through which streams come whose keys may have
- * changed; they are named by the first.
+ * Implements {@link CogroupedKStream}. All of its aggregations share the repartition topics, which are named after the
+ * first aggregation.
  *
- * <p>Owner: the thread that builds the program.
- *
- * @param <K> the keys of the groups
- * @param <VOut> the aggregates
+ * <p>Not thread-safe.
  */
 final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Object>
         implements CogroupedKStream<K, VOut> {
@@ -111,12 +108,11 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
     /**
      * Adds an aggregation.
      *
-     * @param named the operator's name, if it has one
-     * @param givenStore the store's name; null to have one generated
-     * @param keeping says how the aggregates are kept in a store of a name
-     * @param known serdes of the result
-     * @param closing when windows close; empty if there are no windows
-     * @param work makes the processors that aggregate one stream
+     * @param givenStore the store name; null to generate one
+     * @param keeping creates the materialization for a store name
+     * @param known the serdes of the result
+     * @param closing when windows close; empty if not windowed
+     * @param work creates the processor supplier for one input stream
      */
     <KR extends @Nullable Object> KTable<KR, VOut> aggregate(
             Named named,
@@ -146,8 +142,8 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
     }
 
     /**
-     * Returns how the topic of a stream without a name is called: like the store, for the first that needs one. Kafka Streams has no name
-     * for more of them, and refuses the program.
+     * Returns the repartition topic prefix of an unnamed stream: the store name for the first such stream, with the
+     * index appended for later ones. Kafka Streams rejects a topology with more than one.
      */
     private String topicPrefix(String storeName, int index) {
         boolean isTaken =
@@ -155,7 +151,7 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
         return isTaken ? storeName + "-" + index : storeName;
     }
 
-    /** Returns the node from which the records of a stream come by key. */
+    /** Returns the id of the node that supplies the stream partitioned by key, repartitioning if necessary. */
     private int origin(PlannedGroupedStream<K, ?> stream, String topicPrefix) {
         if (!stream.isRekeyed()) {
             return stream.origin();

@@ -21,16 +21,7 @@ import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Several grouped streams in sessions.
- *
- * <p>Immutable, but for the streams.
- *
- * @param streams the streams
- * @param windows the sessions
- * @param <K> the keys of the groups
- * @param <V> the aggregates
- */
+/** Records session-windowed cogroup aggregations in the plan. */
 record PlannedCogroupSessions<K extends @Nullable Object, V extends @Nullable Object>(
         PlannedCogroup<K, V> streams, SessionWindows windows) implements SessionWindowedCogroupedKStream<K, V> {
 

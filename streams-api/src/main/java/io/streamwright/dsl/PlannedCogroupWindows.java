@@ -19,16 +19,7 @@ import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Several grouped streams in windows of time.
- *
- * <p>Immutable, but for the streams.
- *
- * @param streams the streams
- * @param windowing which windows records are in
- * @param <K> the keys of the groups
- * @param <V> the aggregates
- */
+/** Records time-windowed cogroup aggregations in the plan. */
 record PlannedCogroupWindows<K extends @Nullable Object, V extends @Nullable Object>(
         PlannedCogroup<K, V> streams, Windowing windowing) implements TimeWindowedCogroupedKStream<K, V> {
 

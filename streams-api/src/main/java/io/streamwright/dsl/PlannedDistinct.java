@@ -19,14 +19,9 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream whose records are to be passed once.
+ * Records a {@code distinct} operator in the plan.
  *
- * <p>Immutable; what is called on it goes to the recorder.
- *
- * @param stream the stream
- * @param windowMs the greatest difference of timestamps between duplicates
- * @param <K> the keys
- * @param <V> the values
+ * @param windowMs the maximum timestamp difference between duplicates
  */
 record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
         PlannedStream<K, V> stream, long windowMs) {
@@ -49,12 +44,10 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
     }
 
     /**
-     * Records the operator, and the topic before it that brings keys together where they may have changed.
+     * Records the operator, preceded by a repartition step if keys may have changed.
      *
-     * @param identities returns what records are told apart by
-     * @param named the operator's name
-     * @param settings of the store
-     * @param fallback serde of identities if the settings have none; null: the configured default
+     * @param identities extracts the identity by which duplicates are detected
+     * @param fallback the identity serde if the settings have none; null for the configured default
      */
     <I extends @Nullable Object> KStream<K, V> by(
             KeyValueMapper<? super K, ? super V, ? extends I> identities,

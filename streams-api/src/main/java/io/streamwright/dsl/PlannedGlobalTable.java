@@ -5,23 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.streamwright.kstream.GlobalKTable;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A global table of a program.
- *
- * <p>Immutable.
- *
- * @param recorder takes down the program
- * @param queryableStoreName the table's store
- * @param <K> the keys
- * @param <V> the values
- */
+/** Implements {@link GlobalKTable} as a reference to its store. */
 record PlannedGlobalTable<K extends @Nullable Object, V extends @Nullable Object>(
         PlanRecorder recorder, String queryableStoreName) implements GlobalKTable<K, V> {
 
     /**
-     * Returns the store of a table of the same program as the operator's that is called with it.
+     * Returns the store name of a global table.
      *
-     * @throws IllegalArgumentException if it is of another one
+     * @throws IllegalArgumentException if the table belongs to another builder
      */
     static String storeOf(PlanRecorder recorder, GlobalKTable<?, ?> table) {
         if (requireNonNull(table, "global table") instanceof PlannedGlobalTable<?, ?> planned

@@ -36,13 +36,10 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A grouped stream. Each aggregation goes through a repartition topic of its own where keys may have changed, unless the grouping is
- * named: then all share one.
+ * Implements {@link KGroupedStream}. If keys may have changed, each aggregation gets its own repartition topic, except
+ * that the aggregations of a named grouping share one.
  *
- * <p>Owner: the thread that builds the program.
- *
- * @param <K> the keys of the groups
- * @param <V> the values
+ * <p>Not thread-safe.
  */
 final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable Object>
         implements KGroupedStream<K, V> {
@@ -76,12 +73,11 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
         return countIn(named, materialized);
     }
 
-    /** Takes a number without a store: see {@link PlanRecorder}. */
+    /** Skips a generated store name to match Kafka Streams; see {@link PlanRecorder}. */
     void takeNumber() {
         recorder.storeName(AGGREGATE);
     }
 
-    /** Returns the serdes of the groups. */
     SerdePair<K, V> serdes() {
         return serdes;
     }
@@ -134,12 +130,10 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
     /**
      * Adds an aggregation.
      *
-     * @param prefix of generated names
-     * @param named the operator's name, if it has one
-     * @param givenStore the store's name; null to have one generated
-     * @param keeping says how the aggregates are kept in a store of a name
-     * @param known serdes of the result
-     * @param operation aggregates
+     * @param prefix the prefix of generated names
+     * @param givenStore the store name; null to generate one
+     * @param keeping creates the materialization for a store name
+     * @param known the serdes of the result
      */
     <KR extends @Nullable Object, A extends @Nullable Object> KTable<KR, A> aggregate(
             String prefix,
@@ -182,16 +176,16 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
         return new PlannedCogroup<K, VOut>(recorder).cogroup(this, aggregator);
     }
 
-    /** Returns the node of the topic through which the records come by key. */
+    /** Repartitions the stream, and returns the id of the repartition node. */
     private int repartition(String storeName) {
         return repartition(storeName, null).id();
     }
 
     /**
-     * Has the records come by key through a topic.
+     * Adds or reuses a repartition step.
      *
-     * @param prefix of the topic's name, unless the grouping is named
-     * @param before the step that the same operator has for an earlier store; null if there is none
+     * @param prefix the topic prefix if the grouping is unnamed
+     * @param before the step of an earlier aggregation of the same cogroup, or null
      */
     Repartition repartition(String prefix, @Nullable Repartition before) {
         RepartitionRoute route = recorder.route(name != null ? name : prefix);
@@ -210,12 +204,12 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
         return recorder;
     }
 
-    /** Returns whether the records have to come through a topic, as keys may have changed. */
+    /** Returns whether keys may have changed, so that repartitioning is required. */
     boolean isRekeyed() {
         return stream.rekeyed();
     }
 
-    /** Returns whether the program named the grouping. */
+    /** Returns whether the user named the grouping. */
     boolean isNamed() {
         return name != null;
     }

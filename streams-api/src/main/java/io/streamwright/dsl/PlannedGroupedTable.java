@@ -28,12 +28,10 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A grouped table. Each aggregation goes through a repartition topic of its own, unless the grouping is named: then all share one.
+ * Implements {@link KGroupedTable}. Each aggregation gets its own repartition topic, except that the aggregations of a
+ * named grouping share one.
  *
- * <p>Owner: the thread that builds the program.
- *
- * @param <K> the keys of the groups
- * @param <V> the values
+ * <p>Not thread-safe.
  */
 final class PlannedGroupedTable<K extends @Nullable Object, V extends @Nullable Object> implements KGroupedTable<K, V> {
     private static final String AGGREGATE = "KTABLE-AGGREGATE-";
@@ -102,7 +100,7 @@ final class PlannedGroupedTable<K extends @Nullable Object, V extends @Nullable 
             TableOperation operation) {
         String givenName = new NamedSettings(requireNonNull(named, "named")).name();
         MaterializedSettings<K, A> settings = new MaterializedSettings<>(requireNonNull(materialized, "materialized"));
-        // Stores of both kinds of aggregations have the same prefix, unlike those of streams.
+        // Unlike for streams, reduce() uses the same store prefix as aggregate().
         String storeName = PlannedTable.storeName(recorder, settings, AGGREGATE);
         RepartitionRoute route = route(givenName, storeName);
         String node = recorder.nodeName(givenName, prefix);
@@ -113,7 +111,7 @@ final class PlannedGroupedTable<K extends @Nullable Object, V extends @Nullable 
         return new PlannedTable<>(recorder, aggregation.id(), known, settings.givenName());
     }
 
-    /** Names the way to the groups: no filter is on it, as a row without a group does not get here. */
+    /** Names the repartition topic and its nodes. No filter is needed, as null keys are dropped upstream. */
     private RepartitionRoute route(@Nullable String givenName, String storeName) {
         String sink = suffixed(givenName, "-sink", "KSTREAM-SINK-");
         String source = suffixed(givenName, "-source", "KSTREAM-SOURCE-");

@@ -29,17 +29,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Groups by session that add to a plan what is called on them.
- *
- * <p>Immutable; what is called on it goes to the recorder.
- *
- * @param grouped the groups
- * @param windows the sessions
- * @param emission when results are passed on
- * @param <K> the keys of the groups
- * @param <V> the values
- */
+/** Records session-windowed aggregations in the plan. */
 record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
         PlannedGroupedStream<K, V> grouped, SessionWindows windows, EmitStrategy emission)
         implements SessionWindowedKStream<K, V> {
@@ -134,7 +124,7 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
         return "gap " + windows.inactivityGap() + " ms";
     }
 
-    /** Returns the serde of the sessions of a key. */
+    /** Wraps a key serde, or the default one if null, in a session-windowed serde. */
     static <K extends @Nullable Object> Serde<Windowed<K>> windowed(@Nullable Serde<K> key) {
         return key == null ? DefaultWindowedSerde.ofSessions() : new WindowedSerdes.SessionWindowedSerde<>(key);
     }

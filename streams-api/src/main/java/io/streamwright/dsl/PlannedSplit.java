@@ -21,12 +21,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that is being split: its branches are added to a node that is in the plan from the start.
+ * Implements {@link BranchedKStream}. The split node is recorded first, and branches are added to it later.
  *
- * <p>Owner: the thread that builds the program.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Not thread-safe.
  */
 final class PlannedSplit<K extends @Nullable Object, V extends @Nullable Object> implements BranchedKStream<K, V> {
     private final PlannedStream<K, V> source;
@@ -39,7 +36,7 @@ final class PlannedSplit<K extends @Nullable Object, V extends @Nullable Object>
     PlannedSplit(PlannedStream<K, V> source, String name) {
         this.source = source;
         this.name = name;
-        // The supplier is asked when the program runs, and then all branches are known.
+        // Evaluated lazily: all branches are known by the time the application runs.
         ProcessorSupplier<K, V, K, V> work =
                 () -> SplitRecords.into(branches, defaultChild).get();
         StreamStep step = source.step(name, Effect.NONE, work);

@@ -75,17 +75,12 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream as the output of a node of the plan.
+ * Implements {@link KStream} by recording each call in the plan.
  *
- * <p>Immutable; what is called on it goes to the recorder.
- *
- * @param recorder takes down the program
- * @param origin the node whose output the stream is
+ * @param origin the id of the node that produces the stream
  * @param name the name of that node
- * @param serdes those that are known here
- * @param rekeyed whether keys may have changed since the records were in a topic
- * @param <K> the keys
- * @param <V> the values
+ * @param serdes the serdes that downstream operators inherit
+ * @param rekeyed whether keys may have changed since the records were read from a topic
  */
 record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         PlanRecorder recorder, int origin, String name, SerdePair<K, V> serdes, boolean rekeyed)
@@ -326,7 +321,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
                 .with(joiner);
     }
 
-    /** Returns the node through which the records come to a join by key: that of a topic where keys may have changed. */
+    /** Returns the id of the node that feeds a join, which is a repartition step if keys may have changed. */
     int byKeyForJoin(@Nullable String given, SerdePair<K, V> known) {
         if (!rekeyed) {
             return origin;
@@ -364,7 +359,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         return joinGlobal(true, globalTable, keySelector, joiner, named);
     }
 
-    @SuppressWarnings("unchecked") // the callers say what the functions take
+    @SuppressWarnings("unchecked") // types are checked by the callers' signatures
     private <VOut extends @Nullable Object> KStream<K, VOut> joinGlobal(
             boolean keepsUnmatched,
             GlobalKTable<?, ?> globalTable,
@@ -380,12 +375,12 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
                         (ValueJoinerWithStreamAndMappedKey<
                                         @Nullable Object, @Nullable Object, Object, @Nullable Object, @Nullable Object>)
                                 requireNonNull(joiner, "joiner"));
-        String node = recorder.nodeName(nameOf(named), "KSTREAM-LEFTJOIN-"); // as there, for both
+        String node = recorder.nodeName(nameOf(named), "KSTREAM-LEFTJOIN-"); // inner too, as in Kafka Streams
         GlobalTableJoin step = recorder.add(id -> new GlobalTableJoin(id, node, List.of(origin), keepsUnmatched, work));
         return new PlannedStream<>(recorder, step.id(), node, new SerdePair<K, VOut>(serdes.key(), null), rekeyed);
     }
 
-    /** Records that the stream goes through a topic because an operator needs it by key. */
+    /** Records an automatic repartition step for a key-based operator. */
     Repartition byKey(RepartitionRoute route, SerdePair<K, V> known) {
         return repartition(route, Repartition.Payload.STREAM, known, null, OptionalInt.empty());
     }
@@ -464,7 +459,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         return recorder.add(id -> new StreamStep(id, node, List.of(origin), Effect.OPAQUE, work, stores));
     }
 
-    /** Records an operator on this stream that keeps nothing. */
+    /** Records a stateless operator on this stream. */
     StreamStep step(String node, Effect effect, ProcessorSupplier<?, ?, ?, ?> work) {
         return step(node, effect, new StepWork.FreeKey(work));
     }

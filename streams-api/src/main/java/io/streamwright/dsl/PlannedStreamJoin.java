@@ -23,15 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Takes down a join of two streams.
- *
- * <p>Owner: the thread that builds the program.
- *
- * @param <K> the keys
- * @param <V1> the values of this stream
- * @param <V2> the values of the other stream
- */
+/** Records a stream-stream join in the plan. */
 final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object> {
     private final PlanRecorder recorder;
     private final PlannedStream<K, V1> left;
@@ -52,10 +44,10 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
     }
 
     /**
-     * Checks what a program asks for.
+     * Validates the arguments of a join.
      *
-     * @throws IllegalArgumentException if the other stream is of another program
-     * @throws io.streamwright.errors.TopologyException if stores or names do not fit
+     * @throws IllegalArgumentException if the other stream belongs to another builder
+     * @throws io.streamwright.errors.TopologyException if the store suppliers or names are invalid
      */
     static <K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object>
             PlannedStreamJoin<K, V1, V2> of(
@@ -123,7 +115,7 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
         return Optional.of(settings.pendingStore(recorder.generated("KSTREAM-OUTERSHARED" + number), suffix));
     }
 
-    @SuppressWarnings("unchecked") // the program's types are checked where it is written
+    @SuppressWarnings("unchecked") // types were checked at the DSL call
     private StreamJoinWork<?, ?, ?, ?> work(
             ValueJoinerWithKey<?, ?, ?, ?> joiner,
             StreamJoinStores stores,

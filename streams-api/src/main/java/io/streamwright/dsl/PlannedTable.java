@@ -57,16 +57,11 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table as the output of a node of the plan.
+ * Implements {@link KTable} by recording each call in the plan.
  *
- * <p>Immutable; what is called on it goes to the recorder.
- *
- * @param recorder takes down the program
- * @param origin the node whose output the table is
- * @param serdes those that are known here
+ * @param origin the id of the node that produces the table
+ * @param serdes the serdes that downstream operators inherit
  * @param queryableStoreName null if the table cannot be queried
- * @param <K> the keys
- * @param <V> the values
  */
 record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
         PlanRecorder recorder,
@@ -79,7 +74,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
     private static final String MAP_VALUES = "KTABLE-MAPVALUES-";
     private static final String TRANSFORM_VALUES = "KTABLE-TRANSFORMVALUES-";
 
-    /** Returns the store's name that the program gave, or generates one. */
+    /** Returns the user-provided store name, or generates one. */
     static String storeName(PlanRecorder recorder, MaterializedSettings<?, ?> settings, String prefix) {
         String given = settings.givenName();
         return given != null ? given : recorder.storeName(prefix);
@@ -232,7 +227,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
         return new PlannedTable<>(recorder, step.id(), known, queryable);
     }
 
-    /** What a transformation does to updates and rows, and what it asks for. Immutable. */
+    /** The operator-specific components of a {@link TableTransform}. */
     private record RowWork(
             TableOperation operation, RowOperation<?, ?, ?> rows, OldValueDemand demand, List<String> connected) {}
 
@@ -356,9 +351,9 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
     }
 
     /**
-     * Returns a table of the same program as the operator's that is called with it.
+     * Casts the table argument of a join to its implementation.
      *
-     * @throws IllegalArgumentException if it is of another one
+     * @throws IllegalArgumentException if the table belongs to another builder
      */
     static <K extends @Nullable Object, V extends @Nullable Object> PlannedTable<K, V> of(
             PlanRecorder recorder, KTable<K, V> table) {

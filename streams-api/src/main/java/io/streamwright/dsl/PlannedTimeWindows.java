@@ -28,17 +28,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A grouped stream in windows of time.
- *
- * <p>Immutable; what is called on it goes to the recorder.
- *
- * @param grouped the groups
- * @param windowing which windows records are in
- * @param emission when results are passed on
- * @param <K> the keys of the groups
- * @param <V> the values
- */
+/** Records time-windowed aggregations in the plan. */
 record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object>(
         PlannedGroupedStream<K, V> grouped, Windowing windowing, EmitStrategy emission)
         implements TimeWindowedKStream<K, V> {
@@ -112,13 +102,13 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
                 windowing::firstStartEndingAfter);
     }
 
-    /** Returns how long windows have to be kept. */
+    /** Returns the window size and retention requirements. */
     static WindowSpan span(Windowing windowing) {
         return new WindowSpan(
                 windowing.sizeMs(), windowing.leastRetentionMs(), windowing.neededRetentionMs(), windowing.isSliding());
     }
 
-    /** Returns the serde of the windows of a key. */
+    /** Wraps a key serde, or the default one if null, in a time-windowed serde. */
     static <K extends @Nullable Object> Serde<Windowed<K>> windowed(@Nullable Serde<K> key, Windowing windowing) {
         return key == null
                 ? DefaultWindowedSerde.ofWindows(windowing)

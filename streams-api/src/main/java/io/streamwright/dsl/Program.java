@@ -31,14 +31,11 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that is being written: where its streams and tables begin, and where it is turned into a topology.
- *
- * <p>Owner: the thread that builds the program.
+ * The implementation of {@code StreamsBuilder}: records sources and stores, and builds the topology. Not thread-safe.
  */
 public final class Program {
     private final PlanRecorder recorder = new PlanRecorder();
 
-    /** Starts an empty program. */
     public Program() {}
 
     /** Adds a source of topics. */
@@ -63,7 +60,7 @@ public final class Program {
         return new PlannedStream<>(recorder, source.id(), name, serdes, false);
     }
 
-    /** Adds a source of a table. Serdes that one of the settings leaves open are taken from the other. */
+    /** Adds a table source. Serdes missing from {@code consumed} are taken from {@code materialized}. */
     public <K extends @Nullable Object, V extends @Nullable Object> KTable<K, V> table(
             String topic, Consumed<K, V> consumed, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         ConsumedSettings<K, V> settings = new ConsumedSettings<>(consumed);
@@ -80,7 +77,7 @@ public final class Program {
         return new PlannedTable<>(recorder, source.id(), serdes, keeping.givenName());
     }
 
-    /** Adds a global table. Serdes that one of the settings leaves open are taken from the other. */
+    /** Adds a global table. Serdes missing from {@code consumed} are taken from {@code materialized}. */
     public <K extends @Nullable Object, V extends @Nullable Object> GlobalKTable<K, V> globalTable(
             String topic, Consumed<K, V> consumed, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         ConsumedSettings<K, V> settings = new ConsumedSettings<>(consumed);
@@ -97,7 +94,7 @@ public final class Program {
         return new PlannedGlobalTable<>(recorder, storeName);
     }
 
-    /** Adds a store of every instance that a processor of the program keeps. */
+    /** Adds a global store that a user-defined processor updates. */
     public <K extends @Nullable Object, V extends @Nullable Object> void addGlobalStore(
             StoreBuilder<?> builder, String topic, Consumed<K, V> consumed, ProcessorSupplier<K, V, Void, Void> work) {
         ConsumedSettings<K, V> settings = new ConsumedSettings<>(consumed);
@@ -117,17 +114,15 @@ public final class Program {
         recorder.add(id -> new GlobalStore(id, name, sourceName, topic, consumption, work, builder));
     }
 
-    /** Adds a store for the program's processors. */
+    /** Adds a store for user-defined processors. */
     public void addStateStore(StoreBuilder<?> builder) {
         recorder.add(id -> new StoreDeclaration(id, builder));
     }
 
     /**
-     * Turns the program, as it is now, into a topology.
+     * Adds the plan recorded so far to an empty topology, and returns that topology.
      *
-     * @param optimizations what is allowed
-     * @param topology without nodes, to add them to
-     * @throws io.streamwright.errors.TopologyException if names, topics or stores contradict each other
+     * @throws io.streamwright.errors.TopologyException if names, topics or stores conflict
      */
     public Topology topology(Set<Optimization> optimizations, Topology topology) {
         Lowering.lower(recorder.plan(), optimizations, topology);

@@ -13,15 +13,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Knows the stores that several processors of one operator use: each has one builder, which all of them bring along.
- *
- * <p>Owner: one build of a program.
+ * Provides a single builder for each store that several processors of an operator share. Used for one build, on one
+ * thread.
  */
 final class SharedStores {
-    /** By identity: two stores of one name are a mistake of the program, which is to be found. */
+    /** Keyed by identity, so that two distinct stores with the same name are still reported as an error. */
     private final IdentityHashMap<Materialization, StoreBuilder<?>> builders = new IdentityHashMap<>();
 
-    /** The stores of steps that are recorded before the operator they belong to, by the step's identity. */
+    /** The stores of steps that are recorded before the join or cogroup they belong to, by step id. */
     private final Map<Integer, Materialization> ofSteps = new HashMap<>();
 
     private SharedStores() {}

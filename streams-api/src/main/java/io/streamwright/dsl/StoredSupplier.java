@@ -8,12 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Makes the processors of an operator, and brings their stores along. Immutable, but for the builders.
- *
- * @param processors makes the processors
- * @param stores makes the stores
- */
+/** A processor supplier with additional stores to connect to its processors. */
 record StoredSupplier<
                 KIn extends @Nullable Object,
                 VIn extends @Nullable Object,
@@ -22,7 +17,7 @@ record StoredSupplier<
         ProcessorSupplier<KIn, VIn, KOut, VOut> processors, Set<StoreBuilder<?>> stores)
         implements ProcessorSupplier<KIn, VIn, KOut, VOut> {
 
-    /** Returns a supplier of the same processors with stores of theirs beside those that they bring already. */
+    /** Returns a supplier that declares {@code stores} in addition to the stores of {@code processors}. */
     static ProcessorSupplier<?, ?, ?, ?> of(
             ProcessorSupplier<?, ?, ?, ?> processors, List<? extends StoreBuilder<?>> stores) {
         if (stores.isEmpty()) {

@@ -1,8 +1,8 @@
 /**
- * The DSL behind its interfaces: records what a program calls as a plan, and lowers the plan to a topology.
+ * The DSL implementation: records DSL calls as a logical plan, and lowers (translates) the plan to a topology.
  *
- * <p>Runs on the thread that builds the program. May use {@code kstream}, {@code processor}, {@code state}, {@code topology} and
- * the packages below this one.
+ * <p>Runs on the thread that builds the topology. May use {@code kstream}, {@code processor}, {@code state}, {@code
+ * topology} and its own subpackages.
  */
 @NullMarked
 package io.streamwright.dsl;

@@ -6,19 +6,10 @@ import io.streamwright.dsl.settings.Materialization;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Aggregates records or rows by key; always kept. Immutable.
- *
- * @param id identity
- * @param name the node's name
- * @param parents whose output it takes
- * @param operation aggregates
- * @param store how the aggregates are kept
- */
+/** Aggregates a stream or table by key. Always materialized. */
 public record Aggregation(int id, String name, List<Integer> parents, TableOperation operation, Materialization store)
         implements TableNode {
 
-    /** Copies the parents. */
     public Aggregation {
         parents = List.copyOf(parents);
     }

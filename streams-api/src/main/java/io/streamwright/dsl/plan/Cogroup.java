@@ -6,19 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Passes on the updates of several steps that aggregate into one store; always kept. Immutable.
+ * Merges the updates of several steps that aggregate into one store. Always materialized.
  *
- * @param id identity
- * @param name the node's name
- * @param parents the steps that aggregate, one for each stream
- * @param store how the aggregates are kept
- * @param closing when windows close; empty if there are no windows
+ * @param parents the aggregating steps, one per input stream
+ * @param closing when windows close; empty if not windowed
  */
 public record Cogroup(
         int id, String name, List<Integer> parents, Materialization store, Optional<WindowClosing> closing)
         implements TableNode {
 
-    /** Copies the parents. */
     public Cogroup {
         parents = List.copyOf(parents);
     }

@@ -1,15 +1,15 @@
 package io.streamwright.dsl.plan;
 
-/** What an operator on a stream does to its records, as far as moving repartition steps over it goes. */
+/** A stream operator's effect on records, which determines whether repartition steps can move across it. */
 public enum Effect {
-    /** Keys and values stay of the same type: a repartition step below may be moved above. */
+    /** Preserves key and value types: a downstream repartition step may move upstream of it. */
     NONE,
-    /** Values get another type: a repartition step stays below. */
+    /** May change the value type: repartition steps stay downstream. */
     CHANGES_VALUES,
-    /** Keys change: repartition steps below are needed, and one of them may serve all. */
+    /** Changes keys: downstream operators need repartitioning, and may share one step. */
     CHANGES_KEYS,
-    /** Streams come together: the repartition steps below may serve all of them. */
+    /** Merges streams: one downstream repartition step may serve all inputs. */
     MERGES,
-    /** Anything may happen: repartition steps stay as they are. */
+    /** Has unknown effects: repartition steps are not moved. */
     OPAQUE
 }

@@ -11,16 +11,13 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Joins two tables by a foreign key: each row of the left table subscribes, by way of a topic, to the row of the right table that it
- * refers to, and gets answers by way of another. Immutable.
+ * A foreign-key table join. Each left row subscribes to the right row that it references through a subscription topic,
+ * and receives that row's values through a response topic.
  *
- * @param id identity
- * @param names of its nodes, topics and store
- * @param left the table whose rows refer to others
- * @param right the table whose rows are referred to, which may be the same
- * @param relation which rows belong together, and what becomes of them
- * @param options partitioners of the topics
- * @param store how the results are kept, if it is named or somebody needs it
+ * @param left the id of the referencing table
+ * @param right the id of the referenced table, which may be the same table
+ * @param options the partitioners of the internal topics
+ * @param store the result store, used only if it is named or needed downstream
  */
 public record ForeignKeyJoin(
         int id,
@@ -32,54 +29,41 @@ public record ForeignKeyJoin(
         Materialization store)
         implements TableNode {
 
-    /**
-     * All names. Immutable.
-     *
-     * @param registration on the way from left rows to right ones
-     * @param answering where right rows are
-     * @param response on the way back
-     */
+    /** The node, topic and store names of the join's three stages. */
     public record Names(Registration registration, Answering answering, Response response) {}
 
     /**
-     * The names on the way from left rows to right ones. Immutable.
+     * The names of the stage that sends subscriptions.
      *
-     * @param topic the topic, without the application's id
-     * @param subscribe makes subscriptions of updates
-     * @param sink writes the topic
-     * @param source reads it
+     * @param topic the subscription topic, without the application id
+     * @param subscribe the processor that turns left updates into subscriptions
      */
     public record Registration(String topic, String subscribe, String sink, String source) {}
 
     /**
-     * The names where right rows are. Immutable.
+     * The names of the stage that runs in the right table's task.
      *
-     * @param store the store of subscriptions
-     * @param keep keeps subscriptions
-     * @param one answers a subscription
-     * @param all tells all who subscribed to a row that it has changed
+     * @param store the subscription store
+     * @param keep the processor that stores subscriptions
+     * @param one the processor that responds to a new subscription
+     * @param all the processor that notifies all subscribers of a changed row
      */
     public record Answering(String store, String keep, String one, String all) {}
 
     /**
-     * The names on the way back. Immutable.
+     * The names of the stage that delivers responses.
      *
-     * @param topic the topic, without the application's id
-     * @param sink writes the topic
-     * @param source reads it
-     * @param resolve makes results of answers
-     * @param result takes the results as a table
+     * @param topic the response topic, without the application id
+     * @param resolve the processor that joins responses with left rows
+     * @param result the processor of the result table
      */
     public record Response(String topic, String sink, String source, String resolve, String result) {}
 
     /**
-     * Which rows belong together, and what becomes of them. Immutable.
+     * The join's functions and input serdes.
      *
      * @param type inner or left
-     * @param foreignKey returns the key that a left row refers to
-     * @param joiner makes the results
-     * @param leftSerdes those that are known of the left table
-     * @param rightSerdes those that are known of the right table
+     * @param foreignKey extracts the right table's key from a left row
      */
     public record Relation(
             JoinType type,

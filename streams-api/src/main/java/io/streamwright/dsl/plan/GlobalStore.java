@@ -7,15 +7,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads a whole topic into a store of every instance: a global table, or a store that a processor of the program keeps. Immutable.
+ * Reads all partitions of a topic into a global table or a user-defined global store.
  *
- * @param id identity
- * @param name the name of the processor that keeps the store
- * @param sourceName the name of the source before it
- * @param topic the topic
- * @param consumption how it is read; the offset reset is left aside, as all of it is read
- * @param work keeps the store
- * @param builder returns the builder of the store
+ * @param name the name of the processor that updates the store
+ * @param consumption the source settings; the offset reset policy is ignored, since the whole topic is read
  */
 public record GlobalStore(
         int id,

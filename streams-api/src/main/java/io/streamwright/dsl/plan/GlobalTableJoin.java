@@ -4,19 +4,14 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import java.util.List;
 
 /**
- * Joins the records of a stream with the rows of a global table, which are there whatever the partition. Immutable.
+ * Joins a stream with a global table.
  *
- * @param id identity
- * @param name the node's name
- * @param parents the stream
- * @param keepsUnmatched whether a record without a row has a result, and so a record without a key
- * @param work joins
+ * @param keepsUnmatched whether this is a left join, which also accepts null keys
  */
 public record GlobalTableJoin(
         int id, String name, List<Integer> parents, boolean keepsUnmatched, ProcessorSupplier<?, ?, ?, ?> work)
         implements PlanNode {
 
-    /** Copies the parents. */
     public GlobalTableJoin {
         parents = List.copyOf(parents);
     }

@@ -1,11 +1,11 @@
 package io.streamwright.dsl.plan;
 
-/** What an operator asks of the table before it, as to old values. */
+/** Whether an operator needs its parent table to send old values. */
 public enum OldValueDemand {
-    /** Nothing. */
+    /** Old values are not used. */
     NONE,
-    /** To send them if it can without being kept for the purpose. */
+    /** Old values are used if they are available without materializing a table. */
     WELCOME,
-    /** To send them, and to be kept if it cannot otherwise. */
+    /** Old values are required, even if a table must be materialized to provide them. */
     REQUIRED
 }

@@ -12,7 +12,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A whole program. Immutable. */
+/** The logical plan: an immutable graph of DSL operations. */
 public final class Plan {
     private final Map<Integer, PlanNode> nodes;
 
@@ -21,9 +21,9 @@ public final class Plan {
     }
 
     /**
-     * Puts nodes together.
+     * Creates a plan.
      *
-     * @throws IllegalArgumentException if two nodes have the same identity, or if a parent is missing
+     * @throws IllegalArgumentException if two nodes have the same id, or a parent is missing
      */
     public static Plan of(Collection<? extends PlanNode> nodes) {
         Map<Integer, PlanNode> byId = new LinkedHashMap<>();
@@ -63,7 +63,7 @@ public final class Plan {
         return node.parents().stream().map(id -> node(id).name()).toList();
     }
 
-    /** Returns the names of the sources whose records reach a node by key: those of its sub-topology. */
+    /** Returns the names of the sources that feed a node within its sub-topology, for co-partitioning. */
     public Set<String> sourceNames(int id) {
         PlanNode node = node(id);
         if (node instanceof TableSource source) {
@@ -101,9 +101,9 @@ public final class Plan {
     }
 
     /**
-     * Returns all nodes, parents before children, each as early as its turn says.
+     * Returns all nodes in topological order, breaking ties by {@link PlanNode#turn()}.
      *
-     * @throws IllegalStateException if a node is its own ancestor
+     * @throws IllegalStateException if the plan has a cycle
      */
     public List<PlanNode> inTurn() {
         Map<Integer, List<PlanNode>> children = new LinkedHashMap<>();

@@ -7,16 +7,11 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends records through a topic of the application's own. Immutable.
+ * Sends records through an internal repartition topic.
  *
- * @param id identity
- * @param turn when it is added to the topology; moves back each time a further operator uses it
- * @param parents whose output it takes
- * @param route the names of topic and nodes
- * @param payload what the records are
- * @param serdes for keys and values
- * @param partitioner null: by the hash of the serialized key
- * @param partitions how many the program asked for; empty: as many as upstream
+ * @param turn the build priority; raised whenever another operator reuses the step, so that it is added later
+ * @param partitioner null to partition by the hash of the serialized key
+ * @param partitions the requested partition count; empty to inherit it from upstream
  */
 public record Repartition(
         int id,
@@ -29,24 +24,23 @@ public record Repartition(
         OptionalInt partitions)
         implements PlanNode {
 
-    /** What goes through the topic. */
+    /** The contents and purpose of the topic. */
     public enum Payload {
-        /** Records of a stream, because an operator needs them by key: may be merged with others. */
+        /** Stream records repartitioned automatically. The step may be merged with others. */
         STREAM,
         /** Records of a stream in a merged topic that also feeds operators which accept null keys. */
         STREAM_WITH_NULL_KEYS,
-        /** Records of a stream, because the program said so: stays. */
+        /** Stream records of an explicit {@code repartition()} call. Never merged. */
         STREAM_AS_ASKED,
-        /** Updates of groups, with their old values: stays. */
+        /** Updates of a grouped table, including old values. Never merged. */
         CHANGES
     }
 
-    /** Copies the parents. */
     public Repartition {
         parents = List.copyOf(parents);
     }
 
-    /** The name of the source: operators downstream take what it reads. */
+    /** Returns the name of the source node, which is the parent of downstream operators. */
     @Override
     public String name() {
         return route.source();
@@ -57,7 +51,6 @@ public record Repartition(
         return new Repartition(id, turn, newParents, route, payload, serdes, partitioner, partitions);
     }
 
-    /** Returns the same, to be added later. */
     public Repartition withTurn(int newTurn) {
         return new Repartition(id, newTurn, parents, route, payload, serdes, partitioner, partitions);
     }

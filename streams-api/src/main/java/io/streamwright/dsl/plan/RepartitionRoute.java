@@ -3,17 +3,15 @@ package io.streamwright.dsl.plan;
 import java.util.Optional;
 
 /**
- * The names on the way through a repartition topic. Immutable.
+ * The names of a repartition topic and its nodes.
  *
- * @param topic the topic, without the application's id
- * @param filter drops records without a key; empty if there are none
- * @param sink writes the topic
- * @param source reads it
+ * @param topic the topic name, without the application id
+ * @param filter the null-key filter; empty if none is needed
  */
 public record RepartitionRoute(String topic, Optional<String> filter, String sink, String source) {
     private static final String SUFFIX = "-repartition";
 
-    /** Returns the name of the topic that belongs to a prefix, which may be the whole name. */
+    /** Appends {@code -repartition} to a prefix, unless it already ends with it. */
     public static String topicOf(String prefix) {
         return prefix.endsWith(SUFFIX) ? prefix : prefix + SUFFIX;
     }

@@ -8,18 +8,10 @@ import io.streamwright.processor.api.ProcessorSupplier;
 /** The processor of a step. */
 public sealed interface StepWork {
 
-    /**
-     * A processor that may change keys. Immutable.
-     *
-     * @param supplier returns a new processor at each call
-     */
+    /** A processor that may change keys. */
     record FreeKey(ProcessorSupplier<?, ?, ?, ?> supplier) implements StepWork {}
 
-    /**
-     * A processor that keeps keys. Immutable.
-     *
-     * @param supplier returns a new processor at each call
-     */
+    /** A processor that cannot change keys. */
     record FixedKey(FixedKeyProcessorSupplier<?, ?, ?> supplier) implements StepWork {}
 
     /**

@@ -3,12 +3,7 @@ package io.streamwright.dsl.plan;
 import io.streamwright.state.StoreBuilder;
 import java.util.List;
 
-/**
- * Adds a store of the program's, for its processors. Immutable, but for the builder.
- *
- * @param id identity
- * @param builder makes the store
- */
+/** A store added with {@code StreamsBuilder.addStateStore}. */
 public record StoreDeclaration(int id, StoreBuilder<?> builder) implements PlanNode {
 
     @Override

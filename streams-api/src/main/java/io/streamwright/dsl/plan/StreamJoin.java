@@ -6,15 +6,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Joins the records of two streams. Immutable.
+ * A windowed stream-stream join.
  *
- * @param id identity
- * @param names of its nodes
- * @param left the step that keeps the records of the one stream
- * @param right the step that keeps the records of the other; the same where one store serves both
- * @param keepsUnmatched whether records without a match may have a result, and so records without a key
- * @param work makes its processors
- * @param stores in which records wait
+ * @param left the id of the step that stores the left records
+ * @param right the id of the step that stores the right records; equal to {@code left} in a single-store self-join
+ * @param keepsUnmatched whether this is a left or outer join, which also accepts null keys
  */
 public record StreamJoin(
         int id,
@@ -26,13 +22,7 @@ public record StreamJoin(
         StreamJoinStores stores)
         implements PlanNode {
 
-    /**
-     * The nodes of a join. Immutable.
-     *
-     * @param left takes the records of the left stream
-     * @param right takes the records of the right stream
-     * @param merge takes the results of both
-     */
+    /** The names of the two join processors and of the node that merges their results. */
     public record Names(String left, String right, String merge) {}
 
     @Override
@@ -50,7 +40,7 @@ public record StreamJoin(
         throw new IllegalStateException("join " + name() + " of streams cannot get parents " + newParents);
     }
 
-    /** Returns the same with one step and one store for both sides. */
+    /** Returns a copy in which both sides share one step and one store. */
     public StreamJoin withOneStore() {
         return new StreamJoin(id, names, left, left, keepsUnmatched, work, stores);
     }

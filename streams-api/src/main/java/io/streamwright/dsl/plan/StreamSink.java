@@ -7,14 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a stream to topics. Immutable.
+ * Writes a stream to topics.
  *
- * @param id identity
- * @param name the sink's name
- * @param parents whose output it takes
- * @param target which topics
- * @param serdes for keys and values
- * @param partitioner null: by the hash of the serialized key
+ * @param partitioner null to partition by the hash of the serialized key
  */
 public record StreamSink(
         int id,
@@ -25,7 +20,6 @@ public record StreamSink(
         @Nullable StreamPartitioner<?, ?> partitioner)
         implements PlanNode {
 
-    /** Copies the parents. */
     public StreamSink {
         parents = List.copyOf(parents);
     }

@@ -6,18 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Takes a stream as a table. Immutable.
+ * Converts a stream to a table.
  *
- * @param id identity
- * @param name the node's name
- * @param parents whose output it takes
- * @param operation takes records as updates
- * @param store how the table is kept, if it is named or somebody needs it
+ * @param store used only if it is named, has a time to live or is needed downstream
  */
 public record StreamTable(int id, String name, List<Integer> parents, TableOperation operation, Materialization store)
         implements TableNode {
 
-    /** Copies the parents. */
     public StreamTable {
         parents = List.copyOf(parents);
     }

@@ -7,15 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Joins the records of a stream with the rows of a table. Immutable.
+ * A stream-table join.
  *
- * @param id identity
- * @param name the node's name
- * @param parents the stream
- * @param table the table: its rows are looked up, its updates are not taken
- * @param keepsUnmatched whether a record without a row has a result, and so a record without a key
- * @param joiner makes the results
- * @param grace how records wait for late rows; empty if they do not
+ * @param parents the stream side
+ * @param table the id of the table; not a parent, because its updates do not trigger the join
+ * @param keepsUnmatched whether this is a left join, which also accepts null keys
+ * @param grace empty if stream records are joined without buffering
  */
 public record StreamTableJoin(
         int id,
@@ -27,15 +24,9 @@ public record StreamTableJoin(
         Optional<Grace> grace)
         implements PlanNode {
 
-    /**
-     * How records wait. Immutable.
-     *
-     * @param period where and how long
-     * @param serdes of the stream
-     */
+    /** The grace period, and the serdes for the stream records buffered during it. */
     public record Grace(GracePeriod period, SerdePair<?, ?> serdes) {}
 
-    /** Copies the parents. */
     public StreamTableJoin {
         parents = List.copyOf(parents);
     }

@@ -8,18 +8,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Holds back the updates of a table. Its rows are those of the table, but for those whose updates wait. Immutable.
+ * Suppresses a table's updates. The result table does not reflect updates that are still buffered.
  *
- * @param id identity
- * @param parents the table
- * @param rule says for how long
- * @param buffer returns a new builder of the store in which updates wait
+ * @param buffer creates a builder for the suppression buffer
  */
 public record Suppression(
         int id, List<Integer> parents, SuppressTable.Rule rule, Supplier<? extends StoreBuilder<?>> buffer)
         implements TableNode {
 
-    /** Copies the parents. */
     public Suppression {
         parents = List.copyOf(parents);
     }
@@ -34,7 +30,7 @@ public record Suppression(
         return new Suppression(id, newParents, rule, buffer);
     }
 
-    /** Old values say what was passed on last, while an update waits. */
+    /** Requires old values, which give the last emitted value while an update is buffered. */
     @Override
     public OldValueDemand demand() {
         return OldValueDemand.REQUIRED;

@@ -8,15 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Joins two tables by key. Immutable.
+ * A primary-key table-table join. Both sides may be the same table.
  *
- * @param id identity
- * @param names of its nodes
- * @param left the one table
- * @param right the other table, which may be the same
- * @param type which rows have results
- * @param joiner makes the results
- * @param store how the results are kept; empty if the program did not ask for it
+ * @param store the result store; empty unless the user passed a {@code Materialized}
  */
 public record TableJoin(
         int id,
@@ -28,13 +22,7 @@ public record TableJoin(
         Optional<Materialization> store)
         implements TableNode {
 
-    /**
-     * The nodes of a join. Immutable.
-     *
-     * @param left takes the updates of the left table
-     * @param right takes the updates of the right table
-     * @param merge takes the results of both
-     */
+    /** The names of the two join processors and of the node that merges their results. */
     public record Names(String left, String right, String merge) {}
 
     @Override

@@ -4,14 +4,16 @@ import io.streamwright.dsl.operator.WindowClosing;
 import io.streamwright.dsl.settings.Materialization;
 import java.util.Optional;
 
-/** A node whose output is a table. Immutable. */
+/** A node whose output is a table. */
 public sealed interface TableNode extends PlanNode
         permits TableSource, StreamTable, Aggregation, Cogroup, TableTransform, TableJoin, ForeignKeyJoin, Suppression {
 
-    /** Returns the store that keeps the table in any case; empty if the program alone does not make it be kept. */
+    /** Returns the store if the table is materialized regardless of downstream operators. */
     Optional<Materialization> keptIn();
 
-    /** Returns the store that keeps the table if an operator downstream needs it; empty if the table before it has to help. */
+    /**
+     * Returns the store to use if a downstream operator needs one; empty if the parent must be materialized instead.
+     */
     default Optional<Materialization> keepableIn() {
         return Optional.empty();
     }

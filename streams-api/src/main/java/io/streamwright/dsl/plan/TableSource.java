@@ -7,16 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a topic as a table. Immutable.
+ * Reads a topic as a table.
  *
- * @param id identity
- * @param name the name of the table's node
- * @param sourceName the name of the source before it
- * @param topic the topic
- * @param consumption how it is read
- * @param operation takes records as updates
- * @param store how the table is kept, if it is named or somebody needs it
- * @param topicIsChangelog whether the store is restored from the topic, instead of a changelog of its own
+ * @param store used only if it is named, has a time to live or is needed downstream
+ * @param topicIsChangelog whether the store is restored from the source topic instead of a separate changelog
  */
 public record TableSource(
         int id,
@@ -39,7 +33,7 @@ public record TableSource(
         throw new IllegalStateException("source " + name + " cannot get parents " + newParents);
     }
 
-    /** Returns the same, restored from its topic. */
+    /** Returns a copy that uses the source topic as its changelog. */
     public TableSource withTopicAsChangelog() {
         return new TableSource(id, name, sourceName, topic, consumption, operation, store, true);
     }

@@ -7,16 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes a table of another, row by row. Immutable.
+ * A row-by-row table operation: {@code filter}, {@code mapValues} or {@code transformValues}.
  *
- * @param id identity
- * @param name the node's name
- * @param parents the table
- * @param operation makes updates of updates
- * @param rows what is made of each row that is looked up
- * @param store how the result is kept; empty if the program did not name a store
- * @param demand what it asks of the table as to old values
- * @param connected the names of the stores that the operation uses, besides that of the result and those that its supplier brings
+ * @param operation transforms updates
+ * @param rows transforms rows that are looked up through this table
+ * @param store the result store; empty if not materialized
+ * @param connected the stores to connect, in addition to the result store and those that the supplier declares
  */
 public record TableTransform(
         int id,
@@ -29,7 +25,6 @@ public record TableTransform(
         List<String> connected)
         implements TableNode {
 
-    /** Copies the lists. */
     public TableTransform {
         parents = List.copyOf(parents);
         connected = List.copyOf(connected);

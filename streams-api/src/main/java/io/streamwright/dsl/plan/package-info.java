@@ -1,8 +1,8 @@
 /**
- * A program as it was written: one immutable node for each call of the DSL.
+ * The logical plan, with one immutable node per DSL operation.
  *
- * <p>Written by {@code io.streamwright.dsl} on the thread that builds the program, read by the rewriting and the lowering. May use
- * {@code dsl.operator}, {@code processor}, {@code state} and {@code topology}.
+ * <p>Recorded by {@code io.streamwright.dsl} on the thread that builds the topology, then rewritten and lowered. May
+ * use {@code dsl.operator}, {@code processor}, {@code state} and {@code topology}.
  */
 @NullMarked
 package io.streamwright.dsl.plan;

@@ -27,13 +27,14 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the repartition steps below a change of keys by one directly below it.
+ * Replaces the repartition steps downstream of a key-changing operator with a single step directly after it.
  *
- * <p>Candidates are chosen as in Kafka Streams, so that topics keep their names. Where streams with changed keys are merged first, the
- * shared step goes below the merge. A candidate is replaced only if every path into it comes from that point, through operators that
- * keep keys and values. Otherwise some records would bypass the shared topic or meet the wrong serde.
+ * <p>Candidates are chosen as in Kafka Streams, so that topics keep their names. If rekeyed streams are merged first,
+ * the shared step follows the merge. A candidate is replaced only if every path into it comes from that point, through
+ * operators that preserve keys and values. Otherwise some records would bypass the shared topic or reach the wrong
+ * serde.
  *
- * <p>Owner: one rewriting.
+ * <p>Used for one rewrite, on one thread.
  */
 final class MergeRepartitions {
     private final Plan plan;
@@ -46,14 +47,14 @@ final class MergeRepartitions {
         plan.nodes().forEach(node -> parents.put(node.id(), new LinkedHashSet<>(node.parents())));
     }
 
-    /** Returns the plan with as few repartition steps as the rule makes. */
+    /** Returns the plan with its repartition steps merged. */
     static Plan in(Plan plan) {
         MergeRepartitions merging = new MergeRepartitions(plan);
         merging.placeBelowMerges(merging.byChangeOfKeys()).forEach(merging::replace);
         return merging.result();
     }
 
-    /** Returns the repartition steps that may be replaced, by the change of keys that makes them necessary. */
+    /** Returns the candidate steps, by the id of the key-changing operator that requires them. */
     private Map<Integer, Set<Repartition>> byChangeOfKeys() {
         Map<Integer, Set<Repartition>> result = new LinkedHashMap<>();
         for (PlanNode node : plan.nodes()) {
@@ -80,10 +81,7 @@ final class MergeRepartitions {
         return plan.node(id) instanceof StreamStep step && step.effect() == effect;
     }
 
-    /**
-     * Moves steps from changes of keys to the merge below them, if all steps are below the merge; to the lowest, if there are
-     * several.
-     */
+    /** Reassigns a key-changing operator's candidates to the last downstream merge that precedes all of them. */
     private Map<Integer, Set<Repartition>> placeBelowMerges(Map<Integer, Set<Repartition>> byChangeOfKeys) {
         Map<Integer, Set<Repartition>> result = new LinkedHashMap<>(byChangeOfKeys);
         List<PlanNode> merges = plan.nodes().stream()
@@ -106,14 +104,15 @@ final class MergeRepartitions {
         return result;
     }
 
-    /** Returns the child of an ancestor on the way down to a node, which may be the node itself; null if there is no way. */
+    /** Returns the ancestor's child on the path to a node, possibly the node itself; null if there is no path. */
     private @Nullable Integer childOnTheWay(int id, int ancestor) {
         return nearest(id, candidate -> parentsOf(candidate).contains(ancestor));
     }
 
     /**
-     * Returns the first node that matches on the way up. Where ways part, the last one decides unless a parent itself matches: so
-     * it is in Kafka Streams, whose topics keep their names when a program is ported.
+     * Returns the nearest matching node at or upstream of {@code start}, or null. With several parents, only the last
+     * one's branch counts unless a parent itself matches. This follows Kafka Streams, so that migrated applications
+     * keep their topic names.
      */
     private @Nullable Integer nearest(int start, IntPredicate matches) {
         if (matches.test(start)) {

@@ -13,11 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lets several streams of the same topics share the first one's source.
- *
- * <p>Owner: one rewriting.
- */
+/** Makes streams that read the same topics share one source. Used for one rewrite, on one thread. */
 final class MergeSources {
     private final Map<String, StreamSource> byTopic = new HashMap<>();
     private final Map<List<Object>, StreamSource> byPattern = new HashMap<>();
@@ -59,7 +55,7 @@ final class MergeSources {
                 .toList());
     }
 
-    /** Returns the source before this one that reads the same; null if this is the first. */
+    /** Returns an earlier source with the same topics or pattern, or null. */
     private @Nullable StreamSource firstFor(StreamSource source) {
         if (source.pattern().isPresent()) {
             List<Object> identity = List.of(

@@ -10,12 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Finds the repartition steps that let records without a key through: those with a join downstream that has results for them
- * (KIP-962).
- *
- * <p>Immutable.
- */
+/** Finds the repartition steps that must forward null keys because a left or outer join is downstream (KIP-962). */
 public final class NullKeys {
     private final Set<Integer> leadingToJoins;
 
@@ -23,7 +18,6 @@ public final class NullKeys {
         this.leadingToJoins = Set.copyOf(leadingToJoins);
     }
 
-    /** Looks through a whole program. */
     public static NullKeys in(Plan plan) {
         Set<Integer> found = new HashSet<>();
         List<PlanNode> nodes = plan.inTurn();

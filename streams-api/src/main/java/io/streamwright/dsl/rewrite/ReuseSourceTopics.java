@@ -4,14 +4,13 @@ import io.streamwright.dsl.plan.Plan;
 import io.streamwright.dsl.plan.TableSource;
 
 /**
- * Restores tables from the topics they are read from, so that they need no changelog; not those whose rows have a time to live, as the topic
- * does not hold the deletions. Thread-safe: holds nothing.
+ * Uses the source topics of tables as their changelogs. Tables with a time to live are excluded, because the source
+ * topic has no tombstones for expired rows.
  */
 final class ReuseSourceTopics {
 
     private ReuseSourceTopics() {}
 
-    /** Returns the plan with every table source restored from its topic that can be. */
     static Plan in(Plan plan) {
         return Plan.of(plan.nodes().stream()
                 .map(node -> node instanceof TableSource source

@@ -3,18 +3,15 @@ package io.streamwright.dsl.rewrite;
 import io.streamwright.dsl.plan.Plan;
 import java.util.Set;
 
-/** Applies the rules to a plan, in their order. Thread-safe: holds nothing. */
+/** Applies the rewrite rules to a plan in a fixed order. */
 public final class Rewriting {
 
     private Rewriting() {}
 
     /**
-     * Rewrites a plan.
+     * Merges duplicate sources, then applies the enabled optimizations.
      *
-     * @param plan the program as written
-     * @param optimizations what the program asks for
-     * @return the program as it is to be lowered
-     * @throws io.streamwright.errors.TopologyException if sources contradict each other
+     * @throws io.streamwright.errors.TopologyException if sources conflict
      */
     public static Plan rewrite(Plan plan, Set<Optimization> optimizations) {
         Plan result = MergeSources.in(plan);

@@ -7,12 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lets a join of a stream with itself keep its records once (KIP-862).
+ * Makes a stream self-join use a single store (KIP-862).
  *
- * <p>Only an inner join: with results for records without a match the sides differ, as a record without a key has a result of its own,
- * and one that does not match itself may stay alone.
- *
- * <p>Thread-safe: holds nothing.
+ * <p>Applies only to inner joins. Left and outer joins need separate sides, because records with a null key and records
+ * that do not match themselves produce unmatched results.
  */
 final class SelfJoins {
 

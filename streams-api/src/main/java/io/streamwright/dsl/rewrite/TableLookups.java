@@ -19,33 +19,23 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds out how joins look up the rows of a table: in its store, or by way of the tables that it is made of.
- *
- * <p>Owner: one build of a program.
- */
+/** Determines how joins look up a table's rows: in its store, or by computing them from upstream tables. */
 public final class TableLookups {
     private final Plan plan;
     private final TableRoles roles;
 
-    /**
-     * Starts with what is known of a program.
-     *
-     * @param plan the whole program
-     * @param roles of its tables
-     */
     public TableLookups(Plan plan, TableRoles roles) {
         this.plan = plan;
         this.roles = roles;
     }
 
     /**
-     * Returns how rows of a table are looked up. The caller says what they are: the plan does not know types.
+     * Returns the lookup for a table. The caller chooses the types, since the plan is untyped.
      *
-     * @throws IllegalStateException if the node is no table, or one that is not kept and made of no other
+     * @throws IllegalStateException if the node is not a table, or is neither materialized nor derived from tables
      */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"
-    }) // the program's types are checked where it is written
+    }) // types were checked at the DSL call
     public <L extends TableLookup<?, ?>> L of(int table) {
         return (L) lookup(table);
     }

@@ -19,13 +19,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Finds out which tables are kept in stores, which send old values, and which have their rows looked up.
+ * Determines which tables are materialized, which send old values, and which are looked up by joins.
  *
- * <p>A grouping of rows cannot do without old values, so it makes a table be kept that otherwise would not be. A filter is content
- * with what there is when it is added. Demands are met in the order of the program, as a later one may find what an earlier one
- * brought about. A join looks rows up, so it makes the tables be kept that its own are made of.
+ * <p>{@code groupBy} requires old values and forces materialization to get them. A filter uses them only if they are
+ * available when it is added. A join materializes its input tables, or the tables they derive from. Nodes are visited
+ * in recording order, so a later operator can use a store that an earlier one forced.
  *
- * <p>Owner: one rewriting.
+ * <p>Used for one build, on one thread.
  */
 public final class TableRoles {
     private final Plan plan;
@@ -40,14 +40,14 @@ public final class TableRoles {
         this.plan = plan;
     }
 
-    /** Finds out what a whole program asks of its tables. */
+    /** Analyzes all tables of a plan. */
     public static TableRoles in(Plan plan) {
         TableRoles roles = new TableRoles(plan);
         plan.nodes().forEach(roles::takeIn);
         return roles;
     }
 
-    /** Returns the store that keeps a table; empty if it is not kept. */
+    /** Returns a table's store; empty if it is not materialized. */
     public Optional<Materialization> storeOf(TableNode table) {
         return Optional.ofNullable(kept.get(table.id()));
     }
@@ -73,7 +73,7 @@ public final class TableRoles {
                 store.storeName(), store.timeToLiveMs(), finalWindowStores.contains(store.storeName()));
     }
 
-    /** Returns where tables enter what they hold back. */
+    /** Returns the registry of cached updates that tables have not yet emitted. */
     public HeldBack heldBack() {
         return heldBack;
     }
@@ -123,7 +123,9 @@ public final class TableRoles {
         makeBeLookedUp(table(join.right()));
     }
 
-    /** What a row refered to before, and what those that refer to a row know of it, is needed at every update. */
+    /**
+     * Both sides must send old values: the left for its previous foreign key, the right for what subscribers last saw.
+     */
     private void takeInForeignKeyJoin(ForeignKeyJoin join) {
         makeSend(table(join.right()), true);
         makeSend(table(join.left()), true);
@@ -135,7 +137,7 @@ public final class TableRoles {
         return (TableNode) plan.node(id);
     }
 
-    /** Has a table kept, or the tables that it is made of. Returns those that are. */
+    /** Materializes a table or the tables it derives from, and returns the ids of the materialized tables. */
     private Set<Integer> makeBeKept(TableNode table) {
         table.keepableIn().ifPresent(store -> kept.putIfAbsent(table.id(), store));
         if (kept.containsKey(table.id())) {
@@ -144,12 +146,12 @@ public final class TableRoles {
         Set<Integer> result = new HashSet<>();
         table.parents().forEach(parent -> result.addAll(makeBeKept(table(parent))));
         if (table instanceof Suppression) {
-            lookedUp.addAll(result); // what has not come to the suppression is not in its table
+            lookedUp.addAll(result); // updates still cached upstream must not be visible through the suppression
         }
         return result;
     }
 
-    /** The same, where what is held back counts. */
+    /** Like {@link #makeBeKept}, but also hides cached updates from lookups until they are emitted. */
     private void makeBeLookedUp(TableNode table) {
         lookedUp.addAll(makeBeKept(table));
     }
@@ -163,10 +165,9 @@ public final class TableRoles {
     }
 
     /**
-     * Demands old values of a table.
+     * Enables sending old values, and returns whether the table can provide them.
      *
-     * @param force whether a table is to be kept for the purpose
-     * @return whether the table sends them
+     * @param force whether to materialize a table if necessary
      */
     private boolean makeSend(TableNode table, boolean force) {
         if (sending.contains(table.id())) {

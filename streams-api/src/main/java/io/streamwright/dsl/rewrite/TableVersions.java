@@ -9,21 +9,17 @@ import java.util.OptionalLong;
 import java.util.function.IntFunction;
 
 /**
- * Finds out which tables have versions of their rows (KIP-914): those whose store is versioned, and those that are made of such a table row
- * by row and are not kept themselves.
- *
- * <p>Thread-safe: holds nothing.
+ * Determines which tables are versioned (KIP-914): those with a versioned store, and their non-materialized row-by-row
+ * transformations.
  */
 public final class TableVersions {
 
     private TableVersions() {}
 
     /**
-     * Returns how long a table knows older versions of its rows.
+     * Returns a table's history retention in milliseconds of stream time; empty if it is not versioned.
      *
-     * @param nodes finds nodes of the program
-     * @param id the table
-     * @return in ms of stream time; empty if it has no versions
+     * @param nodes looks up plan nodes by id
      */
     public static OptionalLong historyRetentionMs(IntFunction<PlanNode> nodes, int id) {
         if (!(nodes.apply(id) instanceof TableNode table)) {

@@ -5,18 +5,16 @@ import io.streamwright.dsl.plan.PlanNode;
 import io.streamwright.dsl.plan.TableNode;
 import io.streamwright.errors.TopologyException;
 
-/** Finds out how long the windows of a table take records after their end. Thread-safe: holds nothing. */
+/** Finds the grace period of a windowed table. */
 public final class WindowGrace {
 
     private WindowGrace() {}
 
     /**
-     * Returns the time from the end of a window to its close, in ms: that of the windowed aggregation that the table is made of; of several, the longest.
+     * Returns the milliseconds from window end to window close, as the maximum over the nearest upstream windowed
+     * aggregations.
      *
-     * @param plan the program so far
-     * @param table the table's node
-     * @throws TopologyException if the table, or one of those that it is joined of, is made of no windowed aggregation; names the nodes
-     *     on the way
+     * @throws TopologyException if any path to the table has no windowed aggregation; the message shows the path
      */
     public static long of(Plan plan, int table) {
         return of(plan, plan.node(table), "");

@@ -1,8 +1,7 @@
 /**
- * What is made of a plan before it is lowered: rules that lead from one plan to another with the same results, and the roles that
- * the whole program gives to its tables.
+ * Result-preserving rewrites of the logical plan, and the analyses of its tables that lowering needs.
  *
- * <p>Runs on the thread that builds the program. May use {@code dsl.plan} and {@code dsl.operator}.
+ * <p>Runs on the thread that builds the topology. May use {@code dsl.plan} and {@code dsl.operator}.
  */
 @NullMarked
 package io.streamwright.dsl.rewrite;

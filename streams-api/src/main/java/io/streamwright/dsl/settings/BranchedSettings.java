@@ -5,10 +5,9 @@ import io.streamwright.kstream.KStream;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link Branched}. Immutable. */
+/** Gives the DSL read access to a {@link Branched}. */
 public final class BranchedSettings<K extends @Nullable Object, V extends @Nullable Object> extends Branched<K, V> {
 
-    /** Takes over settings. */
     public BranchedSettings(Branched<K, V> branched) {
         super(branched);
     }
@@ -18,13 +17,13 @@ public final class BranchedSettings<K extends @Nullable Object, V extends @Nulla
         return new BranchedSettings<>(new Nothing<>());
     }
 
-    /** Returns the name that the program gave; null if none. */
+    /** Returns the user-provided name, or null. */
     @Nullable
     public String name() {
         return name;
     }
 
-    /** Hands the branch over. Returns what goes into the result of the split. */
+    /** Passes the branch to the user's function or consumer, and returns the stream for the result map, if any. */
     public Optional<KStream<K, V>> handOver(KStream<K, V> branch) {
         if (chainFunction != null) {
             return Optional.ofNullable(chainFunction.apply(branch));

@@ -4,13 +4,7 @@ import io.streamwright.AutoOffsetReset;
 import io.streamwright.processor.TimestampExtractor;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How a topic is read. Immutable.
- *
- * @param serdes for keys and values
- * @param timestampExtractor null: the configured default
- * @param offsetReset null: as configured
- */
+/** The settings of a source node. A null timestamp extractor or reset policy selects the configured default. */
 public record Consumption(
         SerdePair<?, ?> serdes,
         @Nullable TimestampExtractor timestampExtractor,

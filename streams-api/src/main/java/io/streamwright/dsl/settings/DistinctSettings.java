@@ -16,14 +16,14 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link Materialized} of a stream whose records are passed once. Immutable. */
+/** Interprets the {@link Materialized} of a {@code distinct} operator. */
 public final class DistinctSettings<I extends @Nullable Object>
         extends Materialized<I, byte[], WindowStore<Bytes, byte[]>> {
 
     /**
-     * Takes over settings.
+     * Copies the settings.
      *
-     * @throws IllegalArgumentException if there is a time to live, as what was passed on has a retention
+     * @throws IllegalArgumentException if a time to live is set; this store uses a retention instead
      */
     public DistinctSettings(Materialized<I, byte[], WindowStore<Bytes, byte[]>> materialized) {
         super(materialized);
@@ -33,23 +33,23 @@ public final class DistinctSettings<I extends @Nullable Object>
         }
     }
 
-    /** Returns the name that the program gave the store; null if none. */
+    /** Returns the user-provided store name, or null. */
     @Nullable
     public String givenName() {
         return storeSupplier != null ? storeSupplier.name() : storeName;
     }
 
-    /** Returns the serde of identities that the program gave; null if none. */
+    /** Returns the user-provided identity serde, or null. */
     public @Nullable Serde<I> serde() {
         return keySerde;
     }
 
     /**
-     * Returns what a window and the retention make of records that come late.
+     * Derives the tolerance for out-of-order records from the window and the retention.
      *
-     * @param store its name, for the message
-     * @param windowMs the greatest difference between duplicates
-     * @throws IllegalArgumentException if the retention is too short to find duplicates
+     * @param store the store name, for the error message
+     * @param windowMs the maximum timestamp difference between duplicates
+     * @throws IllegalArgumentException if the retention is not longer than the window
      */
     public Distinctness distinctness(String store, long windowMs) {
         long keptMs;
@@ -68,13 +68,7 @@ public final class DistinctSettings<I extends @Nullable Object>
         return Distinctness.within(windowMs, keptMs);
     }
 
-    /**
-     * Returns a new builder of the store.
-     *
-     * @param name of the store: given or generated
-     * @param distinctness how long it must know what was passed on
-     * @param serde of identities
-     */
+    /** Returns a new builder for the store of identities already emitted. */
     public StoreBuilder<?> builder(String name, Distinctness distinctness, @Nullable Serde<I> serde) {
         StoreBuilder<?> builder = storeSupplier instanceof WindowBytesStoreSupplier given
                 ? builder(given, serde)

@@ -5,21 +5,21 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link Joined}. Immutable. */
+/** Gives the DSL read access to a {@link Joined}. */
 public final class JoinedSettings<
                 K extends @Nullable Object, VLeft extends @Nullable Object, VRight extends @Nullable Object>
         extends Joined<K, VLeft, VRight> {
 
-    /** Takes over settings. */
     public JoinedSettings(Joined<K, VLeft, VRight> joined) {
         super(joined);
     }
 
     /**
-     * Returns how long records wait for rows that are late, in ms; empty if they do not.
+     * Returns the grace period in milliseconds; empty if none is set.
      *
-     * @param historyRetentionMs how long the table knows older versions of its rows; empty if it has no versions
-     * @throws IllegalArgumentException if it is negative, if the table has no versions, or does not know them for so long
+     * @param historyRetentionMs the table's history retention; empty if it is not versioned
+     * @throws IllegalArgumentException if the grace period is negative or exceeds the history retention, or the table
+     *     is not versioned
      */
     public OptionalLong graceMs(OptionalLong historyRetentionMs) {
         if (gracePeriod == null) {
@@ -42,7 +42,7 @@ public final class JoinedSettings<
         return OptionalLong.of(gracePeriod.toMillis());
     }
 
-    /** Returns the name that the program gave; null if none. */
+    /** Returns the user-provided name, or null. */
     @Nullable
     public String name() {
         return NamedSettings.checked(name);

@@ -6,14 +6,12 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * How a table is kept, if it is. Immutable.
+ * Describes the store that a table uses if it is materialized.
  *
- * @param storeName the store's name, given or generated
- * @param queryable whether the program named the store: it is kept then, whoever needs it
- * @param cached whether the store has caching
- * @param builder returns a new builder of the store
- * @param historyRetentionMs how long older versions of rows are kept; empty if the store is not versioned
- * @param timeToLiveMs how long rows stay that are not updated; empty: until they are deleted
+ * @param queryable whether the user named the store, which forces materialization
+ * @param builder creates a new store builder on each call
+ * @param historyRetentionMs empty if the store is not versioned
+ * @param timeToLiveMs how long a row lives after its last update; empty if rows do not expire
  * @param windows the window definition, see {@link io.streamwright.topology.StoreContent}
  */
 public record Materialization(
@@ -25,7 +23,7 @@ public record Materialization(
         OptionalLong timeToLiveMs,
         Optional<String> windows) {
 
-    /** How a table is kept whose rows stay until they are deleted. */
+    /** Describes a store without a time to live. */
     public Materialization(
             String storeName,
             boolean queryable,
@@ -35,7 +33,7 @@ public record Materialization(
         this(storeName, queryable, cached, builder, historyRetentionMs, OptionalLong.empty(), Optional.empty());
     }
 
-    /** The same, without versions. */
+    /** Describes an unversioned store without a time to live. */
     public Materialization(
             String storeName, boolean queryable, boolean cached, Supplier<? extends StoreBuilder<?>> builder) {
         this(storeName, queryable, cached, builder, OptionalLong.empty());
@@ -47,7 +45,7 @@ public record Materialization(
                 storeName, queryable, cached, builder, historyRetentionMs, timeToLiveMs, Optional.of(definition));
     }
 
-    /** Returns whether the table is kept, whoever needs it: the program named the store, or rows are to be deleted. */
+    /** Returns whether a store name or a time to live forces materialization. */
     public boolean isKept() {
         return queryable || timeToLiveMs.isPresent();
     }

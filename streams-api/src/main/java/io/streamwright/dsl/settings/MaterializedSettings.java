@@ -21,37 +21,33 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link Materialized} of a table. Immutable. */
+/** Interprets the {@link Materialized} of a key-value table. */
 public final class MaterializedSettings<K extends @Nullable Object, V extends @Nullable Object>
         extends Materialized<K, V, KeyValueStore<Bytes, byte[]>> {
 
-    /** Takes over settings. */
     public MaterializedSettings(Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         super(materialized);
     }
 
-    /** Returns the name that the program gave the store; null if none. */
+    /** Returns the user-provided store name, or null. */
     @Nullable
     public String givenName() {
         return storeSupplier != null ? storeSupplier.name() : storeName;
     }
 
-    /** Returns whether the program wants the table to be kept. */
+    /** Returns whether a store name or a time to live forces materialization. */
     public boolean isKept() {
         return givenName() != null || timeToLive != null;
     }
 
-    /** Returns the serdes that the program gave. */
     public SerdePair<K, V> serdes() {
         return new SerdePair<>(keySerde, valueSerde);
     }
 
     /**
-     * Returns how the table is kept.
+     * Returns the materialization for the given store name and serdes.
      *
-     * @param name of the store: given or generated
-     * @param serdes for the store
-     * @throws IllegalArgumentException if rows have a time to live, and the store cannot find them by time
+     * @throws IllegalArgumentException if a time to live is set and the store does not support it
      */
     public Materialization in(String name, SerdePair<K, V> serdes) {
         if (storeSupplier instanceof VersionedBytesStoreSupplier versions) {
@@ -66,7 +62,7 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
         Duration life = timeToLive;
         byTime(
                 supplier(name, kindOr(BuiltInDslStoreSuppliers.ROCKS_DB), DslStoreFormat.TIMESTAMPED),
-                life); // as early as it can be known
+                life); // fail early if the store does not support it
         return new Materialization(
                 name,
                 queryable,
@@ -78,9 +74,9 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
     }
 
     /**
-     * Says that the table is a global one, whose rows no task's stream time ends.
+     * Rejects a time to live on a global table, which has no stream time to expire rows by.
      *
-     * @throws IllegalArgumentException if rows have a time to live
+     * @throws IllegalArgumentException if a time to live is set
      */
     public void refuseTimeToLiveOfAll(String topic) {
         if (timeToLive != null) {
@@ -138,7 +134,7 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
         }
     }
 
-    /** Every version counts: caching is left aside. */
+    /** Ignores the caching setting, because caching would lose versions. */
     private StoreBuilder<?> versioned(VersionedBytesStoreSupplier versions, SerdePair<K, V> serdes) {
         StoreBuilder<?> builder = Stores.versionedKeyValueStoreBuilder(versions, serdes.key(), serdes.value());
         setLogging(builder);

@@ -3,10 +3,9 @@ package io.streamwright.dsl.settings;
 import io.streamwright.kstream.Named;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link Named}. Immutable. */
+/** Gives the DSL read access to a {@link Named}. */
 public final class NamedSettings extends Named {
 
-    /** Takes over settings. */
     public NamedSettings(Named named) {
         super(named);
     }
@@ -16,10 +15,9 @@ public final class NamedSettings extends Named {
     }
 
     /**
-     * Returns a name that the program gave elsewhere than in a {@link Named}.
+     * Validates a name by the rules of {@link Named} and returns it. Null is allowed.
      *
-     * @param name null if it gave none
-     * @throws io.streamwright.errors.TopologyException if the name can be no part of a topic's name
+     * @throws io.streamwright.errors.TopologyException if the name cannot be part of a topic name
      */
     public static @Nullable String checked(@Nullable String name) {
         return new NamedSettings(name).name();
@@ -30,7 +28,7 @@ public final class NamedSettings extends Named {
         return given == null ? null : checked(given + suffix);
     }
 
-    /** Returns the name that the program gave; null if none. */
+    /** Returns the user-provided name, or null. */
     @Nullable
     public String name() {
         return name;

@@ -4,25 +4,20 @@ import io.streamwright.dsl.operator.stateless.PrintRecords;
 import io.streamwright.kstream.Printed;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link Printed}. Immutable. */
+/** Gives the DSL read access to a {@link Printed}. */
 public final class PrintedSettings<K extends @Nullable Object, V extends @Nullable Object> extends Printed<K, V> {
 
-    /** Takes over settings. */
     public PrintedSettings(Printed<K, V> printed) {
         super(printed);
     }
 
-    /** Returns the name that the program gave; null if none. */
+    /** Returns the user-provided name, or null. */
     @Nullable
     public String name() {
         return NamedSettings.checked(processorName);
     }
 
-    /**
-     * Returns what prints.
-     *
-     * @param stream the name of the node whose output is printed
-     */
+    /** Returns the print action, labeled with the node name {@code stream} unless the user set a label. */
     public PrintRecords<K, V> printer(String stream) {
         return new PrintRecords<>(outputStream, label != null ? label : stream, mapper);
     }

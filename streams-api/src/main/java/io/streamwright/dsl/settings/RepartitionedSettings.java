@@ -6,33 +6,31 @@ import io.streamwright.processor.StreamPartitioner;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link Repartitioned}. Immutable. */
+/** Gives the DSL read access to a {@link Repartitioned}. */
 public final class RepartitionedSettings<K extends @Nullable Object, V extends @Nullable Object>
         extends Repartitioned<K, V> {
 
-    /** Takes over settings. */
     public RepartitionedSettings(Repartitioned<K, V> repartitioned) {
         super(repartitioned);
     }
 
-    /** Returns the name that the program gave; null if none. */
+    /** Returns the user-provided name, or null. */
     @Nullable
     public String name() {
         return NamedSettings.checked(name);
     }
 
-    /** Returns the serdes that the program gave. */
     public SerdePair<K, V> serdes() {
         return new SerdePair<>(keySerde, valueSerde);
     }
 
-    /** Returns the partitioner that the program gave; null if none. */
+    /** Returns the custom partitioner, or null. */
     @Nullable
     public StreamPartitioner<?, ?> partitioner() {
         return partitioner;
     }
 
-    /** Returns the number of partitions that the program gave. */
+    /** Returns the requested number of partitions, if any. */
     public OptionalInt partitions() {
         if (numberOfPartitions == null) {
             return OptionalInt.empty();

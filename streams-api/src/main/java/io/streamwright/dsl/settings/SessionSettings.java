@@ -16,17 +16,17 @@ import java.time.Duration;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link Materialized} of an aggregation in sessions. Immutable. */
+/** Interprets the {@link Materialized} of a session aggregation. */
 public final class SessionSettings<K extends @Nullable Object, V extends @Nullable Object>
         extends Materialized<K, V, SessionStore<Bytes, byte[]>> {
 
-    /** A session is left behind at the moment before it closes, if it is kept no longer than gap and grace period. */
+    /** Extra retention: with only gap plus grace, a session would expire just before it closes. */
     private static final long BEHIND_CLOSE_MS = 1;
 
     /**
-     * Takes over settings.
+     * Copies the settings.
      *
-     * @throws IllegalArgumentException if there is a time to live, as sessions have a retention
+     * @throws IllegalArgumentException if a time to live is set; session stores use a retention instead
      */
     public SessionSettings(Materialized<K, V, SessionStore<Bytes, byte[]>> materialized) {
         super(materialized);
@@ -37,25 +37,20 @@ public final class SessionSettings<K extends @Nullable Object, V extends @Nullab
         }
     }
 
-    /** Returns the name that the program gave the store; null if none. */
+    /** Returns the user-provided store name, or null. */
     @Nullable
     public String givenName() {
         return storeSupplier != null ? storeSupplier.name() : storeName;
     }
 
-    /** Returns the serdes that the program gave. */
     public SerdePair<K, V> serdes() {
         return new SerdePair<>(keySerde, valueSerde);
     }
 
     /**
-     * Returns how the sessions are kept.
+     * Returns the materialization of the session store. Caching is off if only final results are emitted.
      *
-     * @param name of the store: given or generated
-     * @param serdes for the store
-     * @param windows the sessions
-     * @param emission when results are passed on; final ones do not change, so that there is nothing to cache
-     * @throws IllegalArgumentException if sessions are to be dropped before they close
+     * @throws IllegalArgumentException if the retention would expire sessions before they close
      */
     public Materialization in(String name, SerdePair<K, V> serdes, SessionWindows windows, EmitStrategy emission) {
         boolean cached = cachingEnabled && emission.type() == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;

@@ -3,10 +3,8 @@ package io.streamwright.dsl.settings;
 import java.util.Optional;
 
 /**
- * In which stores the records of joined streams wait. Immutable.
+ * The stores of a stream-stream join.
  *
- * @param left for the records of the one stream
- * @param right for the records of the other
- * @param pending for the records of both that have no match yet; empty if they have no result
+ * @param pending the shared store of records that have no match yet; empty for an inner join
  */
 public record StreamJoinStores(Materialization left, Materialization right, Optional<Materialization> pending) {}

@@ -21,16 +21,16 @@ import java.time.Duration;
 import org.apache.kafka.common.serialization.Serdes;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link StreamJoined}. Immutable. */
+/** Gives the DSL read access to a {@link StreamJoined}. */
 public final class StreamJoinedSettings<
                 K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object>
         extends StreamJoined<K, V1, V2> {
 
     /**
-     * Takes over settings.
+     * Copies and validates the settings.
      *
-     * @param windows to which stores that were given must fit
-     * @throws TopologyException if they do not, or if both have the same name
+     * @throws TopologyException if a store supplier does not fit the windows or retain duplicates, or both have the
+     *     same name
      */
     public StreamJoinedSettings(StreamJoined<K, V1, V2> joined, JoinWindows windows) {
         super(joined);
@@ -64,34 +64,32 @@ public final class StreamJoinedSettings<
         }
     }
 
-    /** Returns the name that the program gave; null if none. */
+    /** Returns the user-provided name, or null. */
     @Nullable
     public String name() {
         return NamedSettings.checked(name);
     }
 
-    /** Returns the serdes that the program gave for this stream. */
     public SerdePair<K, V1> leftSerdes() {
         return new SerdePair<>(keySerde, valueSerde);
     }
 
-    /** Returns the serdes that the program gave for the other stream. */
     public SerdePair<K, V2> rightSerdes() {
         return new SerdePair<>(keySerde, otherValueSerde);
     }
 
     /**
-     * Returns how the records of this stream are kept.
+     * Returns the window store of the left stream.
      *
-     * @param generated the start of the store's name if the program left it open
-     * @param suffix what follows the start that the program gave
+     * @param generated the name prefix to use if the user set no store name
+     * @param suffix the suffix for a user-provided store name
      */
     public Materialization leftStore(
             String generated, String suffix, SerdePair<K, V1> serdes, JoinWindows windows, long retentionMs) {
         return window(thisStoreSupplier, storeName(generated, suffix), serdes, windows, retentionMs);
     }
 
-    /** Returns how the records of the other stream are kept; as {@link #leftStore}. */
+    /** Returns the window store of the right stream; see {@link #leftStore}. */
     public Materialization rightStore(
             String generated, String suffix, SerdePair<K, V2> serdes, JoinWindows windows, long retentionMs) {
         return window(otherStoreSupplier, storeName(generated, suffix), serdes, windows, retentionMs);
@@ -138,7 +136,7 @@ public final class StreamJoinedSettings<
                 : Stores.windowStoreBuilder(supplier, serdes.key(), serdes.value());
     }
 
-    /** Keeps records for longer than asked where they would be gone before their window closes. */
+    /** Extends a built-in store's retention if records would otherwise expire before their window closes. */
     private static WindowBytesStoreSupplier keeping(WindowBytesStoreSupplier given, long retentionMs) {
         if (given instanceof BuiltInHeadersStore.Window withHeaders) {
             return new BuiltInHeadersStore.Window(keeping(withHeaders.store(), retentionMs));
@@ -158,12 +156,7 @@ public final class StreamJoinedSettings<
                         store.timeOrdered());
     }
 
-    /**
-     * Returns how the records are kept that have no match yet.
-     *
-     * @param generated the store's name if the program left the names of stores open
-     * @param suffix what follows the start that the program gave
-     */
+    /** Returns the store of records that have no match yet. The parameters are as for {@link #leftStore}. */
     public Materialization pendingStore(String generated, String suffix) {
         String start = thisStoreSupplier != null ? thisStoreSupplier.name() : storeName;
         String given = NamedSettings.suffixed(start, suffix);
@@ -180,7 +173,7 @@ public final class StreamJoinedSettings<
                                 Serdes.ByteArray()))));
     }
 
-    /** The kind that was asked for, otherwise that of the store that was given for this stream, if it is one of the house's. */
+    /** Returns the requested store type, or else the type of the left store if that is built-in, or else null. */
     private @Nullable DslStoreSuppliers pendingKind() {
         if (dslStoreSuppliers == null && thisStoreSupplier instanceof BuiltInWindowStore store) {
             return store.location() == StoreLocation.IN_MEMORY

@@ -4,28 +4,27 @@ import io.streamwright.kstream.TableJoined;
 import io.streamwright.processor.StreamPartitioner;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link TableJoined}. Immutable. */
+/** Gives the DSL read access to a {@link TableJoined}. */
 public final class TableJoinedSettings<K extends @Nullable Object, KO extends @Nullable Object>
         extends TableJoined<K, KO> {
 
-    /** Takes over settings. */
     public TableJoinedSettings(TableJoined<K, KO> tableJoined) {
         super(tableJoined);
     }
 
-    /** Returns the name that the program gave; null if none. */
+    /** Returns the user-provided name, or null. */
     @Nullable
     public String name() {
         return NamedSettings.checked(name);
     }
 
-    /** Returns the partitioner of the left table; null if the program gave none. */
+    /** Returns the left table's custom partitioner, or null. */
     @Nullable
     public StreamPartitioner<K, Void> partitioner() {
         return partitioner;
     }
 
-    /** Returns the partitioner of the right table; null if the program gave none. */
+    /** Returns the right table's custom partitioner, or null. */
     @Nullable
     public StreamPartitioner<KO, Void> otherPartitioner() {
         return otherPartitioner;

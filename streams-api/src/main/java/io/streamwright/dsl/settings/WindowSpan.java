@@ -1,11 +1,9 @@
 package io.streamwright.dsl.settings;
 
 /**
- * How long the windows of an operator are, and are kept. Immutable.
+ * The window size and retention requirements of an operator.
  *
- * @param sizeMs time between start and end
- * @param leastRetentionMs the shortest retention that a program may ask for
- * @param neededRetentionMs how long windows are kept in any case
- * @param isSliding whether windows begin and end with the records
+ * @param leastRetentionMs the shortest retention that the user may request
+ * @param neededRetentionMs the retention that the operator needs; shorter requests are raised to it
  */
 public record WindowSpan(long sizeMs, long leastRetentionMs, long neededRetentionMs, boolean isSliding) {}

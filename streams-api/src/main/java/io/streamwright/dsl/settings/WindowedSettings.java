@@ -14,14 +14,14 @@ import java.time.Duration;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** What the program set in a {@link Materialized} of a windowed aggregation. Immutable. */
+/** Interprets the {@link Materialized} of a time-windowed aggregation. */
 public final class WindowedSettings<K extends @Nullable Object, V extends @Nullable Object>
         extends Materialized<K, V, WindowStore<Bytes, byte[]>> {
 
     /**
-     * Takes over settings.
+     * Copies the settings.
      *
-     * @throws IllegalArgumentException if there is a time to live, as windows have a retention
+     * @throws IllegalArgumentException if a time to live is set; window stores use a retention instead
      */
     public WindowedSettings(Materialized<K, V, WindowStore<Bytes, byte[]>> materialized) {
         super(materialized);
@@ -32,25 +32,20 @@ public final class WindowedSettings<K extends @Nullable Object, V extends @Nulla
         }
     }
 
-    /** Returns the name that the program gave the store; null if none. */
+    /** Returns the user-provided store name, or null. */
     @Nullable
     public String givenName() {
         return storeSupplier != null ? storeSupplier.name() : storeName;
     }
 
-    /** Returns the serdes that the program gave. */
     public SerdePair<K, V> serdes() {
         return new SerdePair<>(keySerde, valueSerde);
     }
 
     /**
-     * Returns how the windows are kept.
+     * Returns the materialization of the window store. Caching is off if only final results are emitted.
      *
-     * @param name of the store: given or generated
-     * @param serdes for the store
-     * @param span how long the windows are, and are kept
-     * @param emission when results are passed on; final ones do not change, so that there is nothing to cache
-     * @throws IllegalArgumentException if windows are to be dropped before they close
+     * @throws IllegalArgumentException if the retention would expire windows before they close
      */
     public Materialization in(String name, SerdePair<K, V> serdes, WindowSpan span, EmitStrategy emission) {
         boolean cached = cachingEnabled && emission.type() == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;

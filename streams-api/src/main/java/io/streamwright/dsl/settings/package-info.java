@@ -1,8 +1,8 @@
 /**
- * What a program set in the options of a call: names, serdes, stores, partitions.
+ * Reads and validates the options of DSL calls, such as names, serdes, stores and partition counts.
  *
- * <p>Made on the thread that builds the program, read by the plan and the lowering. May use {@code dsl.operator}, {@code kstream},
- * {@code processor} and {@code state}.
+ * <p>Runs on the thread that builds the topology. May use {@code dsl.operator}, {@code kstream}, {@code processor} and
+ * {@code state}.
  */
 @NullMarked
 package io.streamwright.dsl.settings;
