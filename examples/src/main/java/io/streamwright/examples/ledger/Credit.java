@@ -7,7 +7,7 @@ import io.streamwright.processor.api.Record;
 /**
  * Credits the payee of an accepted payment.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class Credit implements Processor<Integer, Payment, Void, Void> {
     @SuppressWarnings("NullAway.Init") // init() comes first

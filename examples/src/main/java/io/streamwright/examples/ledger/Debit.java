@@ -7,7 +7,7 @@ import io.streamwright.processor.api.Record;
 /**
  * Accepts a payment and debits the payer, or rejects it because the payer lacks the money.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class Debit implements Processor<Integer, Payment, Integer, Payment> {
     @SuppressWarnings("NullAway.Init") // init() comes first

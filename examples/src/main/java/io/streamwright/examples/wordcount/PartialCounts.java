@@ -12,7 +12,7 @@ import io.streamwright.processor.api.Record;
  * <p>The map needs no store: it is emptied into the transaction before each commit, and after an abort the task creates a
  * new processor and reads the lines again.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  */
 final class PartialCounts extends ContextualProcessor<byte[], String, String, Long> implements EmitOnCommit {
     private static final int MAX_WORDS = 100_000;

@@ -5,43 +5,37 @@ import io.streamwright.kstream.Initializer;
 import io.streamwright.kstream.Reducer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Brings a value into an aggregate, or takes one out of it.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <A> the aggregates
- */
+/** Adds a value to an aggregate, or subtracts one from it. */
 @FunctionalInterface
 public interface AggregateStep<K, V, A> {
 
-    /** Returns the aggregate afterwards; null: there is none. */
+    /** Returns the new aggregate. Null, as argument or result, means that there is no aggregate. */
     @Nullable
     A apply(K key, V value, @Nullable A aggregate);
 
-    /** Adds to what there is, or to what the initializer returns. */
+    /** Returns a step that calls the initializer if there is no aggregate, and then the adder. */
     static <K, V, A> AggregateStep<K, V, A> adding(
             Initializer<A> initializer, Aggregator<? super K, ? super V, A> adder) {
         return (key, value, aggregate) -> adder.apply(key, value, aggregate == null ? initializer.apply() : aggregate);
     }
 
-    /** Adds to what there is, which the caller has initialized: null as well, if that is what an aggregate starts from. */
-    @SuppressWarnings("NullAway") // an adder takes what its own initializer returns: where that is null, it takes null
+    /** Returns a step for aggregates that the caller has initialized, possibly to null. */
+    @SuppressWarnings("NullAway") // an adder must accept null if its initializer returns null
     static <K, V, A> AggregateStep<K, V, A> adding(Aggregator<? super K, ? super V, A> adder) {
         return (key, value, aggregate) -> adder.apply(key, value, aggregate);
     }
 
-    /** Combines with what there is, or starts with the value. */
+    /** Returns a step that reduces, using the first value as the initial aggregate. */
     static <K, V> AggregateStep<K, V, V> adding(Reducer<V> adder) {
         return (key, value, aggregate) -> aggregate == null ? value : adder.apply(aggregate, value);
     }
 
-    /** Takes the value out; where there is no aggregate, there is nothing to take it out of. */
+    /** Returns a step that calls the subtractor only if there is an aggregate. */
     static <K, V, A> AggregateStep<K, V, A> subtracting(Aggregator<? super K, ? super V, A> subtractor) {
         return (key, value, aggregate) -> aggregate == null ? null : subtractor.apply(key, value, aggregate);
     }
 
-    /** Takes the value out; where there is no aggregate, there is nothing to take it out of. */
+    /** Returns a step that calls the subtractor only if there is an aggregate. */
     static <K, V> AggregateStep<K, V, V> subtracting(Reducer<V> subtractor) {
         return (key, value, aggregate) -> aggregate == null ? null : subtractor.apply(aggregate, value);
     }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Adds each record of a stream to the aggregate of its key.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -49,7 +49,6 @@ public final class AggregateStream<K, V, A> extends ContextualProcessor<@Nullabl
         return adding(AggregateStep.adding(reducer), role);
     }
 
-    /** Brings records into aggregates. */
     public static <K, V, A> ProcessorSupplier<@Nullable K, @Nullable V, K, Change<A>> adding(
             AggregateStep<K, V, A> adding, TableRole role) {
         return () -> new AggregateStream<>(adding, role);

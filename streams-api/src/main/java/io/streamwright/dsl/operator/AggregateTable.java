@@ -15,13 +15,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a row's old value out of the aggregate of its group, and adds the new one.
+ * Subtracts a row's old value from its group's aggregate, and adds the new value.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the groups' keys
- * @param <V> the values
- * @param <A> the aggregates
+ * <p>Confined to the task's thread.
  */
 public final class AggregateTable<K, V, A> extends ContextualProcessor<K, Change<V>, K, Change<A>>
         implements EmitOnCommit {

@@ -9,15 +9,12 @@ import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the rows that a predicate accepts, and deletes those that it no longer accepts.
+ * Implements {@code KTable.filter} and {@code filterNot}, turning rejected rows into tombstones.
  *
- * <p>Where old values are known, an update of a row that was not kept before and is not kept now is none; where they are not, it is
- * passed on as a deletion, as there may have been a row. So it is with versioned tables, as there may be a version before it (KIP-914).
+ * <p>The tombstone is omitted if the old value is known to have been absent or rejected too. For versioned tables it is
+ * always forwarded, because an earlier version may exist (KIP-914).
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Confined to the task's thread.
  */
 public final class FilterTable<K, V> extends ContextualProcessor<K, Change<V>, K, Change<V>> implements EmitOnCommit {
     private final Predicate<? super K, ? super V> predicate;
@@ -31,7 +28,7 @@ public final class FilterTable<K, V> extends ContextualProcessor<K, Change<V>, K
         this.role = role;
     }
 
-    /** Keeps the rows for which the predicate says {@code accepted}. */
+    /** Keeps the rows for which the predicate returns {@code accepted}. */
     public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<V>> where(
             Predicate<? super K, ? super V> predicate, boolean accepted, TableRole role) {
         return () -> new FilterTable<>(predicate, accepted, role);

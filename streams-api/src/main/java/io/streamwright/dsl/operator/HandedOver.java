@@ -3,9 +3,7 @@ package io.streamwright.dsl.operator;
 import io.streamwright.processor.StateStore;
 
 /**
- * An update on its way to the operator that forwards it. The record that carries it has the timestamp of the update's cause.
- *
- * @param update what was written
- * @param store keeps the table
+ * An update that a cogroup aggregator passes to the merge node, together with the shared store. The enclosing record
+ * has the timestamp of the input record.
  */
 public record HandedOver<K, V>(RowUpdate<K, V> update, StateStore store) {}

@@ -10,12 +10,11 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the updates that a table holds back until the commit, by the store that has them already.
+ * A per-topology registry of updates that are written to a store but not yet forwarded. Joins use it to read rows as
+ * downstream operators last saw them.
  *
- * <p>One for each program: its tables enter what they hold back, its joins look there for the rows that a table's followers know.
- *
- * <p>Thread-safe: a synchronized map. What it leads to belongs, as the store does, to the worker of one task, which alone asks for
- * it. Entries vanish with the task's stores.
+ * <p>The maps are synchronized. Each entry is confined to the thread of its store's task, and is garbage-collected with
+ * the store.
  */
 public final class HeldBack {
     private final Map<StateStore, WeakReference<PendingUpdates<?, ?>>> byStore =
@@ -23,15 +22,14 @@ public final class HeldBack {
 
     private final Map<StateStore, WeakReference<Emission>> emissions = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** Starts without tables. */
     public HeldBack() {}
 
     void enter(StateStore store, PendingUpdates<?, ?> updates) {
         byStore.put(store, new WeakReference<>(updates));
     }
 
-    /** Returns what the table in a store holds back; null if it passes every update on at once. */
-    @SuppressWarnings("unchecked") // store and updates are of one table
+    /** Returns the pending updates of a store; null if its table forwards updates immediately. */
+    @SuppressWarnings("unchecked") // the store has this table's key and value types
     <K, V> @Nullable PendingUpdates<K, V> of(StateStore store) {
         WeakReference<PendingUpdates<?, ?>> updates = byStore.get(store);
         return updates == null ? null : (PendingUpdates<K, V>) updates.get();
@@ -50,7 +48,9 @@ public final class HeldBack {
 
     /** The progress of an aggregation that emits on close. */
     public interface Emission {
-        /** Returns whether a row has had its turn, given the first close time (stream time less grace) that closes its window. */
+        /**
+         * Returns whether emission has reached a row whose window closes at {@code closeMs} (stream time minus grace).
+         */
         boolean hasEmitted(Windowed<?> key, long closeMs);
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives each row a new value.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
  * @param <K> the keys
  * @param <V> the values

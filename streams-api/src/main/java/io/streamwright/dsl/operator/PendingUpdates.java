@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>They are kept serialized, because user code may change or reuse its objects meanwhile. They are forwarded in the
  * order of their last writes. A row that neither existed before nor exists now is no update.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -45,7 +45,7 @@ final class PendingUpdates<K, V> {
         this.sendsOldValues = sendsOldValues;
     }
 
-    /** Adds an update, which must have the row before it. */
+    /** Adds an update, whose {@code before} must not be null. */
     void add(Record<K, ?> cause, RowUpdate<K, V> update) {
         Object id = update.after().id();
         Pending<K, V> pending = byKey.get(id);
@@ -78,7 +78,7 @@ final class PendingUpdates<K, V> {
         return copy;
     }
 
-    /** Returns the row that downstream operators know, given the one in the store. */
+    /** Returns the last forwarded state of a row, given its current state in the store. */
     StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
         Pending<K, V> pending = byKey.get(current.id());
         return pending == null ? current : pending.before;

@@ -5,11 +5,9 @@ import io.streamwright.topology.RowsByTime;
 import java.util.List;
 
 /**
- * Says which rows of a table are over: those whose time lies the time to live or more behind stream time.
+ * Applies a table's time to live: a row expires when stream time reaches its timestamp plus the time to live.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
+ * <p>Confined to the task's thread.
  */
 final class RowLife<K> {
     private final ProcessingContext context;
@@ -22,27 +20,26 @@ final class RowLife<K> {
         this.timeToLiveMs = timeToLiveMs;
     }
 
-    /** Returns whether a row of a time is over. */
+    /** Returns whether a row with this timestamp has expired. */
     static boolean isOver(long timestamp, ProcessingContext context, long timeToLiveMs) {
         return timestamp <= context.currentStreamTimeMs() - timeToLiveMs;
     }
 
-    /** Returns whether a row of a time is over. */
     boolean isOver(long timestamp) {
         return isOver(timestamp, context, timeToLiveMs);
     }
 
-    /** Returns the keys of the first expired rows, in the order of time. */
+    /** Returns the keys of expired rows, oldest first. */
     List<K> over(int maxKeys) {
         return rows.keysNotAfter(context.currentStreamTimeMs() - timeToLiveMs, maxKeys);
     }
 
-    /** Returns when the life of a row of a time ends. */
+    /** Returns the stream time at which a row with this timestamp expires. */
     long endOf(long timestamp) {
         return timestamp + timeToLiveMs;
     }
 
-    /** Returns why an update is dropped. */
+    /** Returns the log message for dropping an update that has already expired. */
     String lateness(String store, long timestamp) {
         return "an update of store " + store + " is older than the time to live: row timestamp=" + timestamp
                 + " streamTime=" + context.currentStreamTimeMs() + " timeToLive=" + timeToLiveMs;

@@ -6,37 +6,27 @@ import io.streamwright.state.ValueAndTimestamp;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How rows of a table are made of those of another when joins look them up. Immutable; what it opens belongs to the worker of a task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <VOut> the values made
- */
+/** Computes the rows of a non-materialized table from those of its parent when a join looks them up. */
 public interface RowOperation<K extends @Nullable Object, V, VOut> {
 
-    /** Makes rows, in one processor. Owner: the worker of its task. */
+    /** One processor's instance of the operation. Confined to the task's thread. */
     @FunctionalInterface
     interface Opened<K extends @Nullable Object, V, VOut> {
-        /** Returns what becomes of a row; null if there is none. */
+        /** Transforms a row. Null, as argument or result, means that there is no row. */
         @Nullable
         ValueAndTimestamp<VOut> of(K key, @Nullable ValueAndTimestamp<V> row);
 
-        /** Gives up what it holds; called once. */
+        /** Releases resources; called once. */
         default void close() {}
     }
 
-    /** Returns the names of the stores that a processor must be connected to before it can make rows. */
+    /** Returns the names of the stores that the operation needs. */
     Set<String> stores();
 
-    /**
-     * Opens it for a processor.
-     *
-     * @param context of a processor that is connected to {@link #stores()}
-     */
+    /** Creates an instance for a processor, which must be connected to {@link #stores()}. */
     Opened<K, V, VOut> open(ProcessorContext<?, ?> context);
 
-    /** Returns one that maps the values of rows that are there. */
+    /** Returns an operation that maps the values of existing rows. */
     static <K extends @Nullable Object, V, VOut> RowOperation<K, V, VOut> of(
             ValueMapperWithKey<? super K, ? super V, ? extends @Nullable VOut> mapper) {
         return new RowOperation<>() {

@@ -6,18 +6,16 @@ import io.streamwright.state.KeepsHeaders;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.TableStore;
 
-/** Where operators find the rows of a table. Thread-safe: holds nothing. */
+/** Gives operators access to the stores of tables. */
 public final class RowsOf {
     private RowsOf() {}
 
     /**
-     * Returns the store of a table, which operators use without the headers that it may keep: a row's are none but those that its
-     * serializer adds.
-     *
-     * @param store the store's name
+     * Returns a table's store, or its header-less view if it supports headers. Rows written through that view have only
+     * the headers that their serializer adds.
      */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"
-    }) // as getStateStore: the program knows what it built
+    }) // as in getStateStore, the caller knows the type
     public static <S extends StateStore> S table(ProcessingContext context, String store) {
         return (S) withoutHeaders(context.getStateStore(store));
     }

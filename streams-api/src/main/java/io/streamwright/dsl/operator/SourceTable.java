@@ -11,12 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the records of a topic or stream as updates of a table, in the order in which they come, whatever their timestamps.
+ * Applies the records of a topic or stream to a table in arrival order, regardless of timestamps.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Confined to the task's thread.
  */
 public final class SourceTable<K, V> extends ContextualProcessor<@Nullable K, @Nullable V, K, Change<V>>
         implements EmitOnCommit {
@@ -29,7 +26,6 @@ public final class SourceTable<K, V> extends ContextualProcessor<@Nullable K, @N
         this.role = role;
     }
 
-    /** Takes records as updates. */
     public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, K, Change<V>> of(TableRole role) {
         return () -> new SourceTable<>(role);
     }

@@ -20,13 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A table in its store: every update is written at once, and passed on at once or with the commit. Rows with a time to live are deleted
- * when it is over: before the table is read or written, and when stream time moves on.
+ * A materialized table. Updates are written immediately, and forwarded either immediately or at commit. With a time to
+ * live, expired rows are deleted before each access and whenever stream time advances.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Confined to the task's thread.
  */
 public final class StoredTable<K, V> {
     private static final Logger logger = LoggerFactory.getLogger(StoredTable.class);
@@ -37,7 +34,7 @@ public final class StoredTable<K, V> {
     private final StateStore store;
     private final TableStore<K, V> rows;
     private final TableUpdates<K, V> updates;
-    /** Null if rows stay until they are deleted. */
+    /** Null if there is no time to live. */
     private final @Nullable RowLife<K> life;
 
     /** Paces the deletions. Expiry itself follows the task's stream time. */
@@ -55,7 +52,7 @@ public final class StoredTable<K, V> {
         this.life = life;
     }
 
-    /** Opens the table of an operator; null if the table is not kept. */
+    /** Opens an operator's table; returns null if it is not materialized. */
     public static <K, V> @Nullable StoredTable<K, V> open(ProcessorContext<K, Change<V>> context, TableRole role) {
         if (role.store().isEmpty()) {
             return null;
@@ -74,7 +71,7 @@ public final class StoredTable<K, V> {
         return table;
     }
 
-    @SuppressWarnings("unchecked") // store and rows are of one table
+    @SuppressWarnings("unchecked") // the store has this table's key and value types
     private static <K> RowsByTime<K> byTime(StateStore store) {
         if (store instanceof RowsByTime<?> rows) {
             return (RowsByTime<K>) rows;
@@ -84,12 +81,9 @@ public final class StoredTable<K, V> {
     }
 
     /**
-     * Returns a row as it was last passed on, which may be older than the row in the store.
+     * Returns a row as last forwarded, which may be older than the row in the store; null if there was none.
      *
-     * @param store keeps the table, by key, or by key and window or session
-     * @param heldBack where the table enters what it holds back
-     * @param key the row's key
-     * @return null if there was no such row
+     * @param store a key-value, window or session store
      */
     public static <K, V> @Nullable ValueAndTimestamp<V> passedOn(StateStore store, HeldBack heldBack, K key) {
         PendingUpdates<K, V> updates = heldBack.of(store);
@@ -107,29 +101,18 @@ public final class StoredTable<K, V> {
     }
 
     /**
-     * Returns a row as it was at a time, if the table is versioned; else as it was written last.
+     * Returns a row as of a timestamp if the store is versioned, and otherwise the latest row.
      *
-     * @param store keeps the table, by key or by key and window
-     * @param key the row's key
-     * @param asOfMs the time, in ms since the epoch
-     * @return null if there was no such row, or it can no longer be known
+     * @return null if there was no such row, or it is no longer in the retained history
      */
-    @SuppressWarnings("unchecked") // store and key are of one table
+    @SuppressWarnings("unchecked") // the store has this table's key and value types
     public static <K, V> @Nullable ValueAndTimestamp<V> asOf(StateStore store, K key, long asOfMs) {
         return store instanceof VersionedKeyValueStore<?, ?>
                 ? row(((VersionedKeyValueStore<K, V>) store).get(key, asOfMs))
                 : newest(store, key);
     }
 
-    /**
-     * Returns a row as it was written last, unless its time to live is over: it may wait to be deleted.
-     *
-     * @param store keeps the table
-     * @param key the row's key
-     * @param context tells stream time
-     * @param timeToLiveMs how long rows stay that are not updated
-     * @return null if there is no such row
-     */
+    /** Returns the latest row; null if there is none, or it has expired and awaits deletion. */
     public static <K, V> @Nullable ValueAndTimestamp<V> alive(
             StateStore store, K key, ProcessingContext context, long timeToLiveMs) {
         ValueAndTimestamp<V> row = newest(store, key);
@@ -149,11 +132,10 @@ public final class StoredTable<K, V> {
     }
 
     /**
-     * Sets or deletes a row, and forwards the update. An update is dropped if it is older than a versioned table's history,
-     * or sets a row whose time to live is over.
+     * Sets or deletes a row, and forwards the update. Drops an update that is older than a versioned table's history
+     * retention, or that would write an expired row.
      *
      * @param cause the record that caused the update, with the row's key
-     * @param timestamp the row's time
      * @param before the result of {@link #row}
      */
     void update(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before) {
@@ -204,7 +186,7 @@ public final class StoredTable<K, V> {
         }
     }
 
-    /** Passes on what waits for the commit. */
+    /** Forwards the updates that were cached until commit. */
     public void emitPending() {
         updates.emitPending();
     }

@@ -4,15 +4,15 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import java.util.Optional;
 
 /**
- * A table operator before its role is known. Immutable.
+ * A table operator whose {@link TableRole} is not known yet.
  *
- * <p>Which tables are kept, and which send old values, depends on what the program does with them later; it is known only when the
- * program is built.
+ * <p>Whether a table is materialized or sends old values depends on downstream operators, so it is decided only when
+ * the topology is built.
  */
 @FunctionalInterface
 public interface TableOperation {
 
-    /** Returns the processors that do the work in this role. */
+    /** Returns the processor supplier for the given role. */
     ProcessorSupplier<?, ?, ?, ?> inRole(TableRole role);
 
     /** Returns when windows close, if this operator is a windowed aggregation. */
@@ -20,12 +20,7 @@ public interface TableOperation {
         return Optional.empty();
     }
 
-    /**
-     * Says that an operator puts records into windows.
-     *
-     * @param closing when they close
-     * @param operation the operator
-     */
+    /** Marks an operation as a windowed aggregation. */
     static TableOperation inWindows(WindowClosing closing, TableOperation operation) {
         return new TableOperation() {
             @Override

@@ -4,14 +4,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What the whole program asks of one table operator. Immutable.
+ * The behavior that the complete topology requires of one table operator.
  *
- * @param store the store that keeps the table; empty if it is not kept
- * @param delivery when updates are passed on
- * @param sendsOldValues whether an operator downstream needs old values
- * @param heldBack where joins find what the table holds back; empty if no join looks up its rows
- * @param ofVersions whether the table that it is made of is versioned
- * @param timeToLiveMs how long rows of a kept table stay that are not updated; empty: until they are deleted
+ * @param store the store name; empty if the table is not materialized
+ * @param sendsOldValues whether a downstream operator needs old values
+ * @param heldBack the registry for pending updates; empty if no join needs it
+ * @param ofVersions whether a parent table is versioned
+ * @param timeToLiveMs how long a row lives after its last update; empty if rows do not expire
  * @param needsFinalWindows whether a downstream operator relies on closed windows never changing
  */
 public record TableRole(
@@ -23,21 +22,17 @@ public record TableRole(
         OptionalLong timeToLiveMs,
         boolean needsFinalWindows) {
 
-    /** When updates of a kept table are passed on. */
+    /** When a materialized table forwards its updates. */
     public enum Delivery {
-        /** At once. */
+        /** Immediately. */
         EACH,
-        /** With the commit: one for each key and transaction, as the store has caching. */
+        /** At commit, one per key and transaction. Used when caching is enabled. */
         WITH_COMMIT,
-        /** At once, as {@link HandedOver}: a later operator passes them on for several that share the store. */
+        /** Immediately, as {@link HandedOver}, to the node that merges a cogroup's updates. */
         HANDED_OVER
     }
 
-    /**
-     * The role of a table whose rows no join looks up, and stay until they are deleted.
-     *
-     * @param cached whether the store has caching, so that one update is passed on for each key and transaction
-     */
+    /** Creates the role of a table that is not joined and has no time to live. */
     public TableRole(Optional<String> store, boolean cached, boolean sendsOldValues) {
         this(
                 store,
@@ -49,7 +44,7 @@ public record TableRole(
                 false);
     }
 
-    /** The role of one of several operators that share a store, and a later one that passes on their updates. */
+    /** Returns the role of a cogroup aggregator, which shares its store and leaves forwarding to the merge node. */
     public static TableRole sharing(String store, OptionalLong timeToLiveMs, boolean needsFinalWindows) {
         return new TableRole(
                 Optional.of(store),

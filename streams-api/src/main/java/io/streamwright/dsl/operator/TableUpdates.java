@@ -9,20 +9,17 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Passes on the updates of a kept table: at once, or one for each row with the commit, or to the operator that does this for several.
+ * Forwards a materialized table's updates according to its {@link TableRole.Delivery}.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Confined to the task's thread.
  */
 public abstract sealed class TableUpdates<K, V> {
     private static final long CACHE_DEFAULT_BYTES = 10 * 1024 * 1024;
 
     private TableUpdates() {}
 
-    /** Returns what passes on the updates of an operator in a role. */
-    @SuppressWarnings("unchecked") // the operator behind one that hands over takes what it hands over
+    /** Returns the implementation for a role. A cache size of zero disables caching. */
+    @SuppressWarnings("unchecked") // with HANDED_OVER, the child node expects HandedOver values
     public static <K, V> TableUpdates<K, V> of(ProcessorContext<K, Change<V>> context, TableRole role) {
         return switch (role.delivery()) {
             case EACH -> new Each<>(context, role.sendsOldValues());
@@ -47,7 +44,7 @@ public abstract sealed class TableUpdates<K, V> {
                 : Long.parseLong(value.toString().trim());
     }
 
-    /** Has joins find what is held back of the table in a store. */
+    /** Registers this table's pending updates, if it caches any, for joins to consult. */
     public void enter(HeldBack heldBack, StateStore store) {}
 
     /** Returns whether {@link #send} makes use of the old value. */
@@ -60,7 +57,7 @@ public abstract sealed class TableUpdates<K, V> {
      */
     public abstract void send(Record<K, ?> cause, RowUpdate<K, V> update);
 
-    /** Passes on what waits for the commit. */
+    /** Forwards the updates that were cached until commit. */
     public void emitPending() {}
 
     private static final class Each<K, V> extends TableUpdates<K, V> {
@@ -115,7 +112,7 @@ public abstract sealed class TableUpdates<K, V> {
         }
     }
 
-    /** Hands over with each update what {@link #send} of the other operator needs. */
+    /** Passes each update and its store to a cogroup's merge node. */
     private static final class ToOther<K, V> extends TableUpdates<K, V> {
         private final ProcessorContext<K, HandedOver<K, V>> context;
         private final StateStore store;

@@ -18,7 +18,6 @@ import java.util.function.Predicate;
  */
 public record UpstreamWindows(
         List<WindowedTable> aggregations, List<String> buffers, boolean hasOtherInput, boolean hasSeveralPaths) {
-    /** Copies the lists. */
     public UpstreamWindows {
         aggregations = List.copyOf(aggregations);
         buffers = List.copyOf(buffers);

@@ -1,8 +1,8 @@
 /**
- * The operators of the DSL as ordinary processors: what each does to a record.
+ * The DSL operators, implemented as ordinary processors with no dependency on the engine.
  *
- * <p>Made by the suppliers that the plan holds, run by the worker of their task. Nothing here knows the engine; may use
- * {@code kstream}, {@code processor}, {@code state} and {@code topology}.
+ * <p>Processors run on their task's thread. May use {@code kstream}, {@code processor}, {@code state} and {@code
+ * topology}.
  */
 @NullMarked
 package io.streamwright.dsl.operator;

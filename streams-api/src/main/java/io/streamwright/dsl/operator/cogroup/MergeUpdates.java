@@ -13,15 +13,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes on the updates of operators that aggregate into one store, so that a row which several of them change is one update for each
- * transaction.
+ * Forwards the updates of a cogroup's aggregators. With caching, a row that several of them change yields one update
+ * per transaction.
  *
- * <p>It has no store of its own, and is not connected to that of the operators: each update brings the store along.
+ * <p>This node is not connected to the store; each update carries a reference to it.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Confined to the task's thread.
  */
 public final class MergeUpdates<K, V> extends ContextualProcessor<K, HandedOver<K, V>, K, Change<V>>
         implements EmitOnCommit {
@@ -33,7 +30,6 @@ public final class MergeUpdates<K, V> extends ContextualProcessor<K, HandedOver<
         this.role = role;
     }
 
-    /** Passes on updates as the role of the table says. */
     public static <K, V> ProcessorSupplier<K, HandedOver<K, V>, K, Change<V>> in(TableRole role) {
         return () -> new MergeUpdates<>(role);
     }
@@ -49,7 +45,7 @@ public final class MergeUpdates<K, V> extends ContextualProcessor<K, HandedOver<
         TableUpdates<K, V> current = Objects.requireNonNull(updates, "updates of a table");
         HandedOver<K, V> update = record.value();
         if (!entered) {
-            // Nothing was held back before, so joins found the rows of the store, which were passed on.
+            // Registering this late is safe: no update was pending before the first record.
             role.heldBack().ifPresent(heldBack -> current.enter(heldBack, update.store()));
             entered = true;
         }

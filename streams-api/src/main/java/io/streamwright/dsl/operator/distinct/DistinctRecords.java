@@ -18,16 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes records on unless one with the same identity was passed on whose time is near.
+ * Forwards a record unless one with the same identity and a timestamp within the window was already forwarded.
  *
- * <p>The store has a window for each record that was passed on, by identity and time. Its own time, the highest of those records, says
- * what is too late: it is of the transaction, so that it is the same after an abort or a crash.
+ * <p>The store has an entry for each forwarded record, by identity and timestamp. The highest of these timestamps
+ * determines which records are late. It is transactional, so it stays consistent after an abort or crash.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
- * @param <K> the keys
- * @param <V> the values
- * @param <I> the identities
+ * @param <I> the identity type
  */
 public final class DistinctRecords<K extends @Nullable Object, V extends @Nullable Object, I>
         extends ContextualProcessor<K, V, K, V> {
@@ -49,13 +47,7 @@ public final class DistinctRecords<K extends @Nullable Object, V extends @Nullab
         this.identities = identities;
     }
 
-    /**
-     * Passes on what is no duplicate.
-     *
-     * @param storeName knows what was passed on
-     * @param distinctness what is a duplicate, and what is too late
-     * @param identities returns what records are told apart by; null: the record has none
-     */
+    /** Returns the processor supplier. Records for which {@code identities} returns null are dropped. */
     public static <K extends @Nullable Object, V extends @Nullable Object, I> ProcessorSupplier<K, V, K, V> by(
             String storeName,
             Distinctness distinctness,

@@ -1,19 +1,19 @@
 package io.streamwright.dsl.operator.distinct;
 
 /**
- * How near in time records with the same identity are duplicates, and how late records may come. Immutable.
+ * The time bounds of deduplication.
  *
- * @param windowMs the greatest difference of timestamps between duplicates, positive
- * @param latenessMs how far behind the newest record that was passed on another can be told from a duplicate
+ * @param windowMs the maximum timestamp difference between duplicates; positive
+ * @param latenessMs how far a record may lag behind the newest forwarded one without being dropped as late
  */
 public record Distinctness(long windowMs, long latenessMs) {
 
-    /** Returns how long it must be known what was passed on, so that the earliest duplicate of the latest record is found. */
+    /** Returns the retention needed to find the oldest possible duplicate of a maximally late record. */
     public long retentionMs() {
         return windowMs + latenessMs + 1;
     }
 
-    /** Returns what a retention makes possible. */
+    /** Returns the bounds with the largest lateness that the retention allows. */
     public static Distinctness within(long windowMs, long retentionMs) {
         return new Distinctness(windowMs, retentionMs - windowMs - 1);
     }

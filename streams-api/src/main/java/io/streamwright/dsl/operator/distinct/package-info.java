@@ -1,7 +1,7 @@
 /**
- * The operator that passes records once.
+ * The deduplication operator.
  *
- * <p>Processors run on the worker of their task. May use {@code dsl.operator}, the public packages and {@code topology}.
+ * <p>Processors run on their task's thread. May use {@code dsl.operator}, the public packages and {@code topology}.
  */
 @NullMarked
 package io.streamwright.dsl.operator.distinct;

@@ -3,12 +3,11 @@ package io.streamwright.dsl.operator.foreignkey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a left row is told of the right row that it refers to. Immutable.
+ * A subscription response, which carries a right row's value to a left row that references it.
  *
- * @param rowHash of the left row that the answer is meant for; null if it is meant for none, as the row was deleted
- * @param foreignValue the right row's value; null if there is none
- * @param partition of the left row; null if it is not known, as in what was read from the topic
- * @param <V> the values of the right table
+ * @param rowHash the hash of the left value that subscribed; null if the left row was deleted
+ * @param foreignValue the right row's value; null if there is no such row
+ * @param partition the left row's partition; null if unknown, as it is after deserialization
  */
 public record Answer<V>(
         @Nullable RowHash rowHash,

@@ -12,24 +12,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads what {@link AnswerSerializer} writes.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
  * @param <V> the values of the right table
  */
 public final class AnswerDeserializer<V> implements Deserializer<Answer<V>>, DefaultSerdesAware {
     private @Nullable Deserializer<V> values;
 
-    /**
-     * Reads values by a deserializer.
-     *
-     * @param values null: the configured default
-     */
+    /** Wraps a value deserializer; null selects the configured default. */
     public AnswerDeserializer(@Nullable Deserializer<V> values) {
         this.values = values;
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the configured default serde is for whatever type the program uses it with
+    @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
     public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
         if (values == null && valueSerde != null) {
             values = (Deserializer<V>) valueSerde.deserializer();

@@ -10,33 +10,27 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes answers in the format of Kafka Streams.
+ * Serializes subscription responses in the Kafka Streams format.
  *
  * <pre>
- * version  1 byte, 0; the highest bit says that there is no hash
- * hash     16 bytes, if there is one
- * value    the right row's serialized value; nothing if there is no row
+ * version  1 byte, 0; the highest bit is set if there is no hash
+ * hash     16 bytes, if present
+ * value    the right row's serialized value; empty if there is no row
  * </pre>
  *
- * <p>Owner: the worker of its task.
- *
- * @param <V> the values of the right table
+ * <p>Confined to the task's thread.
  */
 public final class AnswerSerializer<V> implements Serializer<Answer<V>>, DefaultSerdesAware {
     static final byte VERSION = 0;
     private @Nullable Serializer<V> values;
 
-    /**
-     * Writes values by a serializer.
-     *
-     * @param values null: the configured default
-     */
+    /** Wraps a value serializer; null selects the configured default. */
     public AnswerSerializer(@Nullable Serializer<V> values) {
         this.values = values;
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the configured default serde is for whatever type the program uses it with
+    @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
     public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
         if (values == null && valueSerde != null) {
             values = (Serializer<V>) valueSerde.serializer();

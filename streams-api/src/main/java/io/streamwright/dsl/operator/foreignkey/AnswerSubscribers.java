@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells all left rows that refer to a right row that it has changed. A row that was not there and is not there has not, nor has one of
- * which an older version is made (KIP-914).
+ * Sends a response to every subscriber of a right row when that row changes. Ignores tombstones for absent rows, and
+ * out-of-order updates of a versioned table (KIP-914).
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
- * @param <K> the keys of the left table
- * @param <KO> the keys of the right table
- * @param <VO> the values of the right table
+ * @param <K> the left key type
+ * @param <KO> the right key type
+ * @param <VO> the right value type
  */
 public final class AnswerSubscribers<K, KO, VO> extends ContextualProcessor<KO, Change<VO>, K, Answer<VO>> {
     private static final Logger logger = LoggerFactory.getLogger(AnswerSubscribers.class);
@@ -42,7 +42,6 @@ public final class AnswerSubscribers<K, KO, VO> extends ContextualProcessor<KO, 
         this.serdes = serdes;
     }
 
-    /** Tells those whose subscriptions are in a store. */
     public static <K, KO, VO> ProcessorSupplier<KO, Change<VO>, K, Answer<VO>> in(
             String storeName, JoinSerdes<K, ?, KO> serdes) {
         return () -> new AnswerSubscribers<>(storeName, serdes);

@@ -10,19 +10,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers a subscription with the right row as it is, with the larger of both timestamps.
+ * Responds to a subscription with the right row, using the larger of the two timestamps.
  *
- * <p>A left row that leaves clears its result only if there is a right row: if there was one before, its deletion has been told, and
- * that deletes the result.
+ * <p>{@code LEAVE_AND_CLEAR} needs a response only if the right row exists. If that row was deleted, its deletion has
+ * already triggered the response that deletes the result.
  *
- * <p>While updates of right rows wait for the commit, the row that was passed on last is told: when the update is passed on, all who
- * subscribed are told anyway.
+ * <p>If an update of the right row is still cached, the response carries the last forwarded value. All subscribers are
+ * notified when the update is forwarded.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
- * @param <K> the keys of the left table
- * @param <KO> the keys of the right table
- * @param <VO> the values of the right table
+ * @param <K> the left key type
+ * @param <KO> the right key type
+ * @param <VO> the right value type
  */
 public final class AnswerSubscription<K, KO, VO>
         extends ContextualProcessor<@Nullable KO, Subscription, K, Answer<VO>> {
@@ -36,7 +36,6 @@ public final class AnswerSubscription<K, KO, VO>
         this.serdes = serdes;
     }
 
-    /** Answers with the rows of a table. */
     public static <K, KO, VO> ProcessorSupplier<@Nullable KO, Subscription, K, Answer<VO>> from(
             TableLookup<KO, VO> right, JoinSerdes<K, ?, KO> serdes) {
         return () -> new AnswerSubscription<>(right, serdes);

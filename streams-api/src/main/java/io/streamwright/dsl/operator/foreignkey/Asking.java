@@ -8,13 +8,11 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes subscriptions of left rows.
+ * Creates subscriptions for left rows.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
- * @param <K> the keys of the left table
- * @param <V> the values of the left table
- * @param <KO> the keys of the right table
+ * @param <KO> the foreign key type
  */
 final class Asking<K, V, KO> {
     private final BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey;

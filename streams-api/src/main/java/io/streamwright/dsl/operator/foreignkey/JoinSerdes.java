@@ -8,17 +8,15 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The serdes of a join by a foreign key, for what stands inside of subscriptions and their keys. Immutable.
+ * The serdes for the fields of subscriptions and their store keys. A null serde selects the configured default.
  *
- * <p>Serializers are told a topic, as they may register schemas by it: the registration topic with a suffix for each part.
+ * <p>Serializers may register schemas by topic, so each field gets a pseudo-topic: the registration topic plus a
+ * suffix.
  *
- * @param registrationTopic without the application's id
- * @param primaryKey of the left table's keys; null: the configured default
- * @param value of the left table's values; null: the configured default
- * @param foreignKey of the right table's keys; null: the configured default
- * @param <K> the keys of the left table
- * @param <V> the values of the left table
- * @param <KO> the keys of the right table
+ * @param registrationTopic the topic name without the application id
+ * @param primaryKey the left table's key serde
+ * @param value the left table's value serde
+ * @param foreignKey the right table's key serde
  */
 public record JoinSerdes<K, V, KO>(
         String registrationTopic,
@@ -38,20 +36,14 @@ public record JoinSerdes<K, V, KO>(
         return part("-vh", value, context, context::valueSerde);
     }
 
-    @SuppressWarnings("unchecked") // the configured default serde is for whatever type the program uses it with
+    @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
     private <T> Part<T> part(
             String suffix, @Nullable Serde<T> given, ProcessingContext context, Supplier<Serde<?>> byDefault) {
         Serde<T> serde = given != null ? given : (Serde<T>) byDefault.get();
         return new Part<>(context.applicationId() + "-" + registrationTopic + suffix, serde);
     }
 
-    /**
-     * Turns keys or values into bytes and back. Owner: the worker of its task.
-     *
-     * @param topic what serializers are told
-     * @param serde does it
-     * @param <T> the keys or values
-     */
+    /** A serde with its pseudo-topic. Confined to the task's thread. */
     record Part<T>(String topic, Serde<T> serde) {
 
         byte[] bytes(Headers headers, T data) {

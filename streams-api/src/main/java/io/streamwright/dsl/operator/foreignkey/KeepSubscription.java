@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps subscriptions where right rows are, and forgets those that end.
+ * Adds subscriptions to, or removes them from, the subscription store in the right table's task.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
- * @param <KO> the keys of the right table
+ * @param <KO> the foreign key type
  */
 public final class KeepSubscription<KO>
         extends ContextualProcessor<@Nullable KO, Subscription, @Nullable KO, Subscription> {
@@ -39,7 +39,6 @@ public final class KeepSubscription<KO>
         this.serdes = serdes;
     }
 
-    /** Keeps subscriptions in a store. */
     public static <KO> ProcessorSupplier<@Nullable KO, Subscription, @Nullable KO, Subscription> in(
             String storeName, JoinSerdes<?, ?, KO> serdes) {
         return () -> new KeepSubscription<>(storeName, serdes);
@@ -53,7 +52,7 @@ public final class KeepSubscription<KO>
     }
 
     @Override
-    @SuppressWarnings("NullAway") // what is forwarded may be null, as the class says; the checker does not see it
+    @SuppressWarnings("NullAway") // NullAway misses the nullable type arguments of the superclass
     public void process(Record<@Nullable KO, Subscription> record) {
         KO key = record.key();
         Subscription subscription = record.value();

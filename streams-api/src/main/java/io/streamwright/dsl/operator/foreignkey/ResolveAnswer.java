@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * The hash of this renewal is remembered until it is answered, which ends the exchange even if no two serializations are equal. If a
  * restart forgets it, the row renews once more.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
  * @param <K> the keys of the left table
  * @param <V> the values of the left table
@@ -78,14 +78,10 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
     }
 
     /**
-     * Makes results of answers.
+     * Returns the processor supplier.
      *
-     * @param relation which rows belong together, and what becomes of them
-     * @param left where left rows are found
-     * @param retention keeps the windows of a windowed left table
-     * @param serdes of keys and values
+     * @param retention retains the windows of a windowed left table
      * @param sent shared by the processors of the join
-     * @param children where results and questions go
      */
     public static <K, V, KO, VO, VOut> ProcessorSupplier<K, Answer<VO>, @Nullable Object, @Nullable Object> with(
             Relation<K, V, KO, VO, VOut> relation,
@@ -98,23 +94,18 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
     }
 
     /**
-     * Which rows belong together, and what becomes of them. Immutable.
+     * The join's type and functions.
      *
-     * @param keepsUnmatched whether a left row alone has a result
-     * @param foreignKey returns the key that a left row refers to; null: it refers to none
-     * @param joiner makes the results; gets null for a missing right row
+     * @param keepsUnmatched whether this is a left join
+     * @param foreignKey extracts the foreign key, which may be null, from a left row
+     * @param joiner receives null for a missing right row
      */
     public record Relation<K, V, KO, VO, VOut>(
             boolean keepsUnmatched,
             BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey,
             ValueJoiner<V, @Nullable VO, @Nullable VOut> joiner) {}
 
-    /**
-     * The nodes behind this one. Immutable.
-     *
-     * @param results takes results
-     * @param subscriptions takes subscriptions to their topic
-     */
+    /** The names of the child nodes: the result table, and the sink for renewed subscriptions. */
     public record Children(String results, String subscriptions) {}
 
     @Override
@@ -226,7 +217,7 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
                 keyBytes, new Renewal(again.rowHash(), asking().foreignKeyBytes(response.headers, key, row.value())));
     }
 
-    @SuppressWarnings("NullAway") // what is forwarded may be null, as the class says; the checker does not see it
+    @SuppressWarnings("NullAway") // NullAway misses the nullable type arguments of the superclass
     private void send(Record<K, Answer<VO>> record, @Nullable ValueAndTimestamp<V> row, @Nullable VOut result) {
         context()
                 .forward(
@@ -234,7 +225,7 @@ public final class ResolveAnswer<K, V, KO, VO, VOut>
                         children.results());
     }
 
-    /** The time of a row in a suppressed table may not be known; that of an answer is. */
+    /** Returns the larger timestamp. That of a suppressed table's row may be unknown (-1). */
     private static long later(Record<?, ?> answer, @Nullable ValueAndTimestamp<?> row) {
         return row == null ? answer.timestamp() : Math.max(answer.timestamp(), row.timestamp());
     }

@@ -15,19 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes subscriptions of the left table's updates: each row subscribes to the right row that it refers to, and leaves the one that it
- * referred to before.
+ * Turns updates of the left table into subscriptions: a row subscribes to its new foreign key and unsubscribes from the
+ * old one.
  *
- * <p>In an inner join, an answer that there is nothing is asked for only where a result may have to be deleted: not by a row that is new
- * or that refers to the same row as before. In a left join every update is answered, also that of a row without a foreign key.
+ * <p>An inner join requests a response for a missing right row only if a result may have to be deleted, which is when
+ * the foreign key changed. A left join requests a response for every update, even with a null foreign key. Out-of-order
+ * updates of a versioned table are dropped (KIP-914).
  *
- * <p>An update that makes an older version of a row changes no subscription (KIP-914).
+ * <p>Confined to the task's thread.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys of the left table
- * @param <V> the values of the left table
- * @param <KO> the keys of the right table
+ * @param <KO> the foreign key type
  */
 public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>, @Nullable KO, Subscription> {
     private static final Logger logger = LoggerFactory.getLogger(Subscribe.class);
@@ -51,11 +48,10 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
     }
 
     /**
-     * Makes subscriptions of updates.
+     * Returns the processor supplier.
      *
-     * @param foreignKey returns the key that a row refers to; null: it refers to none
-     * @param keepsUnmatched whether a row alone has a result
-     * @param serdes of keys and values
+     * @param foreignKey extracts the foreign key, which may be null
+     * @param keepsUnmatched whether this is a left join
      * @param sent shared by the processors of the join
      */
     public static <K, V, KO> ProcessorSupplier<K, Change<V>, @Nullable KO, Subscription> by(
@@ -117,7 +113,7 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
         return now != null && Arrays.equals(keys.bytes(update.headers(), before), keys.bytes(update.headers(), now));
     }
 
-    @SuppressWarnings("NullAway") // what is forwarded may be null, as the class says; the checker does not see it
+    @SuppressWarnings("NullAway") // NullAway misses the nullable type arguments of the superclass
     private void send(Record<K, Change<V>> update, @Nullable KO to, Request request) {
         Subscription subscription = asking().subscription(
                         update.headers(), update.key(), update.value().newValue(), request);

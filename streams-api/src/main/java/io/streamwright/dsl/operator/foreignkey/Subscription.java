@@ -4,12 +4,11 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a left row asks of the right row that it refers to. Immutable.
+ * A left row's request to subscribe to, or unsubscribe from, a right row.
  *
- * @param rowHash of the left row's value; null if there is no row any more
- * @param request what is asked
+ * @param rowHash the hash of the left value; null if the row was deleted
  * @param primaryKey the left row's serialized key
- * @param partition of the left row, which is where the answer goes; null if the release that wrote the subscription did not say
+ * @param partition the left row's partition, to which responses go; null in format version 0
  */
 public record Subscription(
         @Nullable RowHash rowHash,
@@ -17,15 +16,15 @@ public record Subscription(
         Bytes primaryKey,
         @Nullable Integer partition) {
 
-    /** What may be asked; with their numbers in the bytes. */
+    /** The request types, with their wire codes. */
     enum Request {
-        /** To be told no more, without an answer. */
+        /** Unsubscribe without a response. */
         LEAVE(0),
-        /** To be told no more, and that there is nothing if there is something: the answer deletes the result. */
+        /** Unsubscribe and, if the right row exists, respond with null to delete the join result. */
         LEAVE_AND_CLEAR(1),
-        /** To be told what there is, also if it is nothing: there may be a result that holds no longer, or rows alone have results. */
+        /** Subscribe and always respond, for a left join or to delete an outdated result. */
         TELL(2),
-        /** To be told if there is something. */
+        /** Subscribe, and respond only if the right row exists. */
         TELL_IF_FOUND(3);
 
         private final int number;

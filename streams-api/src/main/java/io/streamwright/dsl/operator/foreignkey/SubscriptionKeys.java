@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * How the keys of the store of subscriptions lie: the foreign key's length in 4 bytes, the foreign key, the left row's key. So all
- * subscriptions to a row stand together, and a key is no prefix of another one's. Thread-safe: holds nothing.
+ * The key format of the subscription store: the foreign key's length in 4 bytes, the foreign key, and the left row's
+ * key. A prefix scan therefore finds exactly the subscriptions to one right row.
  */
 final class SubscriptionKeys {
 
@@ -21,7 +21,7 @@ final class SubscriptionKeys {
                 .array());
     }
 
-    /** Returns what the keys of all subscriptions to a right row start with. */
+    /** Returns the key prefix of all subscriptions to a right row. */
     static Bytes prefix(byte[] foreignKey) {
         return of(foreignKey, Bytes.wrap(new byte[0]));
     }

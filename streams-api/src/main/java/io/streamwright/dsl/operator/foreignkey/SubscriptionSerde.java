@@ -10,17 +10,15 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How subscriptions lie in the topic and in the store: as in Kafka Streams.
+ * Serializes subscriptions for the topic and the store, in the Kafka Streams format.
  *
  * <pre>
- * version    1 byte; the highest bit says that there is no hash. 1 is written; 0, which has no partition, is read too
+ * version    1 byte: 1, or 0 without a partition; the highest bit is set if there is no hash
  * request    1 byte
- * hash       16 bytes, if there is one
+ * hash       16 bytes, if present
  * key        the left row's serialized key
- * partition  4 bytes
+ * partition  4 bytes, in version 1
  * </pre>
- *
- * <p>Thread-safe: holds nothing.
  */
 public final class SubscriptionSerde implements Serde<Subscription> {
     static final int WITHOUT_HASH = 0x80;
@@ -28,7 +26,6 @@ public final class SubscriptionSerde implements Serde<Subscription> {
     private static final int VERSION_WITHOUT_PARTITION = 0;
     private static final Request[] REQUESTS = Request.values();
 
-    /** Makes a serde. */
     public SubscriptionSerde() {}
 
     @Override

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** How subscriptions and answers find the partitions of the rows that they are for. Thread-safe: holds nothing. */
+/** The partitioners that route subscriptions and responses to the partitions of their target rows. */
 public final class TopicPartitioners {
 
     private TopicPartitioners() {}
@@ -23,9 +23,9 @@ public final class TopicPartitioners {
     }
 
     /**
-     * Returns the partitioner of answers.
+     * Returns the partitioner of responses.
      *
-     * @param given how the left table's topic is partitioned; null: to where the subscription came from
+     * @param given the left table's partitioner; null to use the partition that the subscription came from
      */
     public static <K extends @Nullable Object> StreamPartitioner<K, Answer<?>> ofAnswers(
             @Nullable StreamPartitioner<K, Void> given) {
@@ -36,12 +36,12 @@ public final class TopicPartitioners {
         return Optional.ofNullable(answer.partition()).map(Set::of);
     }
 
-    /** Asks the program's partitioner, for keys alone. Thread-safe: if the program's is, as it has to be. */
+    /** Calls the user's partitioner, which must be thread-safe, with the key and a null value. */
     private record ByKey<K extends @Nullable Object, V extends @Nullable Object>(StreamPartitioner<K, Void> given)
             implements StreamPartitioner<K, V> {
 
         @Override
-        @SuppressWarnings("NullAway") // the partitioner is told that it gets no value
+        @SuppressWarnings("NullAway") // the partitioner's value type is Void
         public Optional<Set<Integer>> partitions(String topic, K key, V value, int numPartitions) {
             return single(topic, key, given.partitions(topic, key, null, numPartitions));
         }
@@ -52,7 +52,7 @@ public final class TopicPartitioners {
             return single(topic, key, given.partitions(topic, key, null, headers, numPartitions));
         }
 
-        /** A row is in one partition; what is for it, too. */
+        /** Rejects anything but a single partition, since a row lives in exactly one. */
         private Optional<Set<Integer>> single(String topic, K key, Optional<Set<Integer>> chosen) {
             if (chosen.isPresent() && chosen.get().size() != 1) {
                 throw new StreamsException("the partitioner of a foreign-key join, "

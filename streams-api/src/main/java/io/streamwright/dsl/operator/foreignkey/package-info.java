@@ -1,12 +1,12 @@
 /**
- * The operators that join tables by a foreign key: subscriptions of left rows to right ones, the answers, and how both lie in bytes.
+ * The processors and wire formats of foreign-key table joins.
  *
- * <p>A left row's subscription goes through a topic to the task that has the right row. It is kept there in a store and answered by
- * way of another topic: at once, and whenever the right row changes. An answer carries the hash of the left row that it is meant for,
- * so that one which comes too late is told from one that holds.
+ * <p>A left row's subscription travels through a topic to the task that owns the right row, and is stored there. That
+ * task responds through a second topic, both immediately and whenever the right row changes. A response carries the
+ * hash of the left value, so that stale responses can be detected.
  *
- * <p>Made by the suppliers that the lowering asks for, run by the worker of their task. May use what {@code dsl.operator} may, that
- * package's stored tables, and the look-up of rows in {@code dsl.operator.join}.
+ * <p>Processors run on their task's thread. May use {@code dsl.operator}, its dependencies, and the table lookups of
+ * {@code dsl.operator.join}.
  */
 @NullMarked
 package io.streamwright.dsl.operator.foreignkey;

@@ -16,19 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins each record of a stream with the row that a global table has at that moment for a key made of the record.
+ * Joins each stream record with the global table's current row for the key that the key selector returns.
  *
- * <p>A record without a value has nothing to join and is dropped; the key selector is not asked about it. One of which no key is made is
- * dropped where a row is needed, and joined with null where it is not (KIP-962). Results keep the key, the timestamp and the headers of
- * the record.
+ * <p>Records with a null value are dropped without calling the selector. If the selected key is null, an inner join
+ * drops the record and a left join joins it with null (KIP-962). Results keep the record's key, timestamp and headers.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys of the stream
- * @param <V> the values of the stream
- * @param <KTable> the keys of the table
- * @param <VTable> the values of the table
- * @param <VOut> the results
+ * <p>Confined to the task's thread.
  */
 public final class JoinStreamGlobalTable<K extends @Nullable Object, V, KTable, VTable, VOut extends @Nullable Object>
         extends ContextualProcessor<K, @Nullable V, K, VOut> {
@@ -51,14 +44,7 @@ public final class JoinStreamGlobalTable<K extends @Nullable Object, V, KTable, 
         this.joiner = joiner;
     }
 
-    /**
-     * Joins records with rows.
-     *
-     * @param storeName the table's store
-     * @param keepsUnmatched whether a record without a row has a result
-     * @param keySelector makes keys of the table; null for none
-     * @param joiner makes the results; gets null for a missing row
-     */
+    /** Returns the processor supplier, for a left join if {@code keepsUnmatched} is set. */
     public static <K extends @Nullable Object, V, KTable, VTable, VOut extends @Nullable Object>
             ProcessorSupplier<K, @Nullable V, K, VOut> with(
                     String storeName,

@@ -31,7 +31,6 @@ public final class KeepGlobalTable<K, V> extends ContextualProcessor<@Nullable K
         this.storeName = storeName;
     }
 
-    /** Keeps a table in a store. */
     public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, Void, Void> in(String storeName) {
         return () -> new KeepGlobalTable<>(storeName);
     }

@@ -1,8 +1,8 @@
 /**
- * The operators of global tables: what keeps one, and what joins a stream with one.
+ * The processors that update a global table and join a stream with it.
  *
- * <p>Made by the suppliers that the lowering asks for. The keeper is run by the loop that reads global topics, the join by the worker of
- * its task. May use what {@code dsl.operator} may.
+ * <p>Updates run on the global thread, and joins on their task's thread. May use {@code dsl.operator} and its
+ * dependencies.
  */
 @NullMarked
 package io.streamwright.dsl.operator.global;

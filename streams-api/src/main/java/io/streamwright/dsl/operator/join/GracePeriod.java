@@ -10,11 +10,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time for which records of a stream wait for rows that come late, before they are joined (KIP-923). Immutable; what it opens belongs
- * to the worker of a task.
+ * The grace period of a stream-table join, for which stream records are buffered to await out-of-order table updates
+ * (KIP-923).
  *
- * @param store where the records wait
- * @param graceMs how long, in ms of stream time
+ * @param store the name of the buffer
+ * @param graceMs the duration in stream time
  */
 public record GracePeriod(String store, long graceMs) {
 
@@ -27,12 +27,12 @@ public record GracePeriod(String store, long graceMs) {
                 graceMs);
     }
 
-    /** The records that wait in a task. Owner: its worker. */
+    /** The buffered records of a task. Confined to the task's thread. */
     static final class Waiting<K extends @Nullable Object, V> {
         private final RecordBuffer<K, V> buffer;
         private final OperatorClock clock;
         private final long graceMs;
-        /** No record waits that is earlier. */
+        /** A lower bound for the buffered timestamps. */
         private long firstMs;
 
         private Waiting(RecordBuffer<K, V> buffer, OperatorClock clock, long graceMs) {
@@ -41,7 +41,7 @@ public record GracePeriod(String store, long graceMs) {
             this.graceMs = graceMs;
         }
 
-        /** Returns whether it is too late for a record to wait. */
+        /** Returns whether the grace period for this timestamp has already elapsed. */
         boolean isOver(long timestampMs) {
             return timestampMs < dueMs();
         }
@@ -60,7 +60,7 @@ public record GracePeriod(String store, long graceMs) {
             clock.observe(record.timestamp());
         }
 
-        /** Removes the earliest record whose time is over; null if there is none. */
+        /** Removes and returns the oldest record whose grace period has elapsed, or null. */
         RecordBuffer.@Nullable Waited<K, V> next() {
             long dueMs = dueMs();
             if (dueMs < firstMs) {

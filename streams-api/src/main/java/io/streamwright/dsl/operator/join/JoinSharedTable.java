@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * would miss deletions and retract results that never existed. So the updates of both sides are collected until the shared table has
  * reached all its children, and then make one result per key.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  */
 public final class JoinSharedTable extends ContextualProcessor<Object, Object, Object, Change<Object>>
         implements EmitOnCommit {

@@ -18,19 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins each record of a stream with the row that a table has for its key at that moment; if the table is versioned, at the time of the
- * record (KIP-914).
+ * Joins each stream record with the table's current row, or for a versioned table with the row as of the record's
+ * timestamp (KIP-914).
  *
- * <p>A record without a value has nothing to join and is dropped, as is one without a key where a row is needed (KIP-962). Results
- * keep the timestamp and the headers of the record. With a grace period, records wait until stream time has passed it, and are joined in
- * the order of their timestamps; one that comes too late to wait, or has no key that could have a row, is joined at once (KIP-923).
+ * <p>Records with a null value are dropped, as are those with a null key in an inner join (KIP-962). Results keep the
+ * record's timestamp and headers. With a grace period, records are buffered for that much stream time and joined in
+ * timestamp order; late records and those with a null key are joined immediately (KIP-923).
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values of the stream
- * @param <VTable> the values of the table
- * @param <VOut> the results
+ * <p>Confined to the task's thread.
  */
 public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut extends @Nullable Object>
         extends ContextualProcessor<K, @Nullable V, K, VOut> implements EmitOnCommit {
@@ -42,7 +37,7 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
     private final WindowRetention retention;
     private final Optional<GracePeriod> grace;
     private TableLookup.@Nullable Rows<K, VTable> rows;
-    /** Null if records do not wait. */
+    /** Null if there is no grace period. */
     private GracePeriod.@Nullable Waiting<K, V> waiting;
 
     private JoinStreamTable(
@@ -59,13 +54,10 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
     }
 
     /**
-     * Joins records with rows.
+     * Returns the processor supplier.
      *
-     * @param joiner makes the results; gets null for a missing row
-     * @param keepsUnmatched whether a record without a row has a result
-     * @param table where rows are found
-     * @param retention keeps the windows of a windowed table
-     * @param grace how records wait for late rows; empty if they do not
+     * @param keepsUnmatched whether this is a left join
+     * @param retention retains the windows of a windowed table
      */
     public static <K extends @Nullable Object, V, VTable, VOut extends @Nullable Object>
             ProcessorSupplier<K, @Nullable V, K, VOut> with(

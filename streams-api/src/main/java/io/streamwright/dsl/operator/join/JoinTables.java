@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>An update of an older version has no result (KIP-914). A result has the larger of both timestamps and the headers of the update.
  * If the sides share a table, updates go to {@link JoinSharedTable} instead.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  */
 public final class JoinTables extends ContextualProcessor<Object, Change<Object>, Object, Object>
         implements EmitOnCommit {

@@ -3,13 +3,13 @@ package io.streamwright.dsl.operator.join;
 import io.streamwright.kstream.ValueJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** Which rows of two tables have a result. */
+/** The join type, which determines whether unmatched rows produce results. */
 public enum JoinType {
-    /** Pairs alone. */
+    /** Matches only. */
     INNER(false, false),
-    /** Pairs, and rows of the left table alone. */
+    /** Matches and unmatched left rows. */
     LEFT(true, false),
-    /** Pairs, and rows of either table alone. */
+    /** Matches and unmatched rows of both sides. */
     OUTER(true, true);
 
     private final boolean keepsLeft;
@@ -20,17 +20,17 @@ public enum JoinType {
         this.keepsRight = keepsRight;
     }
 
-    /** Returns whether a row of the left table alone has a result. */
+    /** Returns whether an unmatched left row produces a result. */
     public boolean keepsLeft() {
         return keepsLeft;
     }
 
-    /** Returns whether a row of the right table alone has a result. */
+    /** Returns whether an unmatched right row produces a result. */
     public boolean keepsRight() {
         return keepsRight;
     }
 
-    /** Returns the result of two rows, of which each may be missing; null if they have none. */
+    /** Joins two values, either of which may be null; returns null if there is no result. */
     <V1, V2, VOut> @Nullable VOut result(
             ValueJoiner<@Nullable V1, @Nullable V2, @Nullable VOut> joiner, @Nullable V1 left, @Nullable V2 right) {
         boolean kept = left != null ? right != null || keepsLeft : right != null && keepsRight;

@@ -11,12 +11,9 @@ import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the results of both sides of a join as one table.
+ * Merges the results of both sides of a table join into one table.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the results
+ * <p>Confined to the task's thread.
  */
 public final class MergeResults<K, V> extends ContextualProcessor<K, Change<V>, K, Change<V>> implements EmitOnCommit {
     private final TableRole role;
@@ -26,7 +23,6 @@ public final class MergeResults<K, V> extends ContextualProcessor<K, Change<V>, 
         this.role = role;
     }
 
-    /** Takes results as updates. */
     public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<V>> in(TableRole role) {
         return () -> new MergeResults<>(role);
     }

@@ -17,28 +17,25 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How rows of a table are found: in its store, or made of the rows of the tables that it is made of.
+ * Looks up a table's rows, either in its store or by computing them from its parent tables.
  *
- * <p>Immutable; what it opens belongs to the worker of a task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Immutable. The {@link Rows} that it opens are confined to the task's thread.
  */
 public final class TableLookup<K extends @Nullable Object, V> {
 
-    /** Which row is found while updates wait for the commit. */
+    /** Selects the value that a lookup returns while an update is cached until commit. */
     public enum Moment {
-        /** The one that was written last. A record of a stream meets the row that came before it. */
+        /** The last written value, so that a stream record sees all table updates that preceded it. */
         NEWEST,
         /**
-         * The one that was passed on last. Two tables meet as they are known downstream: if both have updates that wait, the first to
-         * be passed on meets the other's old row, and the second replaces that result. With the newest rows, two deletions would
-         * not delete the result, and old values would be of results that never were.
+         * The last forwarded value, for table-table joins. If both tables have a cached update, the first one forwarded
+         * joins with the other's old row, and the second replaces that result. With the newest values, two deletions
+         * would leave the result in place, and old values would refer to results that were never emitted.
          */
         PASSED_ON
     }
 
-    /** A table whose rows can be found, until it is closed with the processor that opened it. */
+    /** A read-only view of a table, closed by the processor that opened it. */
     @FunctionalInterface
     public interface Rows<K extends @Nullable Object, V> extends AutoCloseable {
         /** Returns a row; null if there is none. */
@@ -50,11 +47,11 @@ public final class TableLookup<K extends @Nullable Object, V> {
             return find(key);
         }
 
-        /** Gives up what makes the rows; called once. */
+        /** Releases resources; called once. */
         @Override
         default void close() {}
 
-        /** Closes what was opened; for processors that may be closed before they were initialised. */
+        /** Closes a view unless it is null, as it is if a processor is closed before initialization. */
         static void closeIfOpen(@Nullable Rows<?, ?> opened) {
             if (opened != null) {
                 opened.close();
@@ -62,7 +59,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
         }
     }
 
-    /** A table that is made of others, which are closed with it. Immutable. */
+    /** A derived view that closes its underlying views. */
     private record Derived<K extends @Nullable Object, V>(Rows<K, V> finding, Runnable closing) implements Rows<K, V> {
         @Override
         public @Nullable ValueAndTimestamp<V> find(K key) {
@@ -79,7 +76,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
         Rows<K, V> open(ProcessorContext<?, ?> context, Moment moment);
     }
 
-    /** The time of a row that was passed on before an update of it came to wait. */
+    /** The timestamp of a suppressed row's last forwarded value, which the buffer does not keep. */
     private static final long UNKNOWN_MS = -1;
 
     private final Set<String> stores;
@@ -91,12 +88,10 @@ public final class TableLookup<K extends @Nullable Object, V> {
     }
 
     /**
-     * For a table that is kept.
+     * Returns the lookup for a materialized table.
      *
-     * @param storeName keeps the table
-     * @param heldBack where the table enters what it holds back
-     * @param timeToLiveMs how long rows stay that are not updated; those that are over are not found by records of streams. Tables meet
-     *     them until the deletion is passed on
+     * @param timeToLiveMs the rows' time to live, if any. Streams do not see expired rows; other tables see them until
+     *     the tombstone is forwarded
      */
     public static <K extends @Nullable Object, V> TableLookup<K, V> in(
             String storeName, HeldBack heldBack, OptionalLong timeToLiveMs) {
@@ -124,7 +119,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
         });
     }
 
-    /** For a table that is made of this one, row by row. */
+    /** Returns the lookup for a row-by-row transformation of this table. */
     public <VOut> TableLookup<K, VOut> through(RowOperation<K, V, VOut> operation) {
         return new TableLookup<>(union(stores, operation.stores()), (context, moment) -> {
             return new Made<K, V, VOut>(opening.open(context, moment), operation.open(context));
@@ -137,15 +132,11 @@ public final class TableLookup<K extends @Nullable Object, V> {
         return all;
     }
 
-    /**
-     * For a table that holds back the updates of this one.
-     *
-     * @param buffer the name of the store in which they wait
-     */
+    /** Returns the lookup for a suppression of this table, given the name of its buffer. */
     public TableLookup<K, V> heldBackIn(String buffer) {
         return new TableLookup<>(union(stores, Set.of(buffer)), (context, moment) -> {
             TimeOrderedBuffer<K, V> waiting = context.getStateStore(buffer);
-            // What this table has not passed on did not come to the buffer yet, whatever the moment.
+            // Cached updates have not reached the buffer yet, so they are hidden for either Moment.
             Rows<K, V> rows = opening.open(context, Moment.PASSED_ON);
             Rows<K, V> finding = key -> {
                 TimeOrderedBuffer.Waiting<V> row = waiting.waiting(key);
@@ -155,7 +146,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
         });
     }
 
-    /** For a join of this table with another; its rows are the newest ones, as it has no versions. */
+    /** Returns the lookup for a join of this table with another. The result is not versioned. */
     public <VOther, VOut> TableLookup<K, VOut> joinedWith(
             TableLookup<K, VOther> other,
             JoinType type,
@@ -178,7 +169,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
         });
     }
 
-    /** Rows in a store. Owner: as the store. */
+    /** Rows read from a store. */
     private record InStore<K extends @Nullable Object, V>(
             StateStore store, ProcessorContext<?, ?> context, OptionalLong timeToLiveMs) implements Rows<K, V> {
         @Override
@@ -194,7 +185,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
         }
     }
 
-    /** Rows that are made of others. Owner: as theirs. */
+    /** Rows computed from those of a parent table. */
     private record Made<K extends @Nullable Object, V, VOut>(Rows<K, V> rows, RowOperation.Opened<K, V, VOut> operation)
             implements Rows<K, VOut> {
         @Override
@@ -229,12 +220,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
         return stores.iterator().next();
     }
 
-    /**
-     * Opens the table for a processor.
-     *
-     * @param context of a processor that is connected to {@link #stores()}
-     * @param moment which rows are found
-     */
+    /** Opens a view for a processor, which must be connected to {@link #stores()}. */
     public Rows<K, V> open(ProcessorContext<?, ?> context, Moment moment) {
         return opening.open(context, moment);
     }

@@ -17,7 +17,6 @@ import java.util.Optional;
  * @param input the origin of its input; empty if that can refer to any window at any time
  */
 public record WindowRetention(String holder, List<WindowedTable> lookedUp, Optional<UpstreamWindows> input) {
-    /** Copies the list. */
     public WindowRetention {
         lookedUp = List.copyOf(lookedUp);
     }

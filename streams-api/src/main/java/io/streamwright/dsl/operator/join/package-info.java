@@ -1,9 +1,7 @@
 /**
- * The operators that join tables, and streams with tables, by key: how rows of another table are looked up, and what becomes of
- * them.
+ * Primary-key table-table joins, stream-table joins, and their table lookups.
  *
- * <p>Made by the suppliers that the lowering asks for, run by the worker of their task. May use what {@code dsl.operator} may, and
- * that package's stored tables.
+ * <p>Processors run on their task's thread. May use {@code dsl.operator} and its dependencies.
  */
 @NullMarked
 package io.streamwright.dsl.operator.join;

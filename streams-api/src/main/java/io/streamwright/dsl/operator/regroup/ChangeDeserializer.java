@@ -11,12 +11,10 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link ChangeSerializer} writes, and what releases of Kafka Streams wrote that add, before the flag, a byte which says
- * whether the update is the latest one (KIP-914): their flags are higher by 3.
+ * Deserializes the format of {@link ChangeSerializer}. Also accepts the Kafka Streams variant with flags 3 to 5, in
+ * which an "is latest" byte precedes the flag (KIP-914).
  *
- * <p>Owner: the worker of its task.
- *
- * @param <V> the values
+ * <p>Confined to the task's thread.
  */
 public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, DefaultSerdesAware {
     private static final int FLAGS_WITH_LATEST = 3;
@@ -25,19 +23,14 @@ public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, Def
     private final String repartitionTopic;
     private @Nullable Deserializer<V> values;
 
-    /**
-     * Reads from a topic.
-     *
-     * @param repartitionTopic for error messages
-     * @param values null: the configured default
-     */
+    /** Wraps a value deserializer; null selects the configured default. The topic name is for error messages. */
     public ChangeDeserializer(String repartitionTopic, @Nullable Deserializer<V> values) {
         this.repartitionTopic = repartitionTopic;
         this.values = values;
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the configured default serde is for whatever type the program uses it with
+    @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
     public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
         if (values == null && valueSerde != null) {
             values = (Deserializer<V>) valueSerde.deserializer();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * both:             length of new as a zig-zag varint, new, old, 2
  * </pre>
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
  * @param <V> the values
  */
@@ -32,19 +32,14 @@ public final class ChangeSerializer<V> implements Serializer<Change<V>>, Default
     private final String repartitionTopic;
     private @Nullable Serializer<V> values;
 
-    /**
-     * Writes to a topic.
-     *
-     * @param repartitionTopic for error messages
-     * @param values null: the configured default
-     */
+    /** Wraps a value serializer; null selects the configured default. The topic name is for error messages. */
     public ChangeSerializer(String repartitionTopic, @Nullable Serializer<V> values) {
         this.repartitionTopic = repartitionTopic;
         this.values = values;
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the configured default serde is for whatever type the program uses it with
+    @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
     public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
         if (values == null && valueSerde != null) {
             values = (Serializer<V>) valueSerde.serializer();

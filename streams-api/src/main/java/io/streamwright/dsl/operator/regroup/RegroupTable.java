@@ -13,17 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns the update of a row into updates of its groups (KIP-904).
+ * Implements {@code KTable.groupBy} by turning a row update into group updates (KIP-904).
  *
- * <p>A row that stays in its group makes one update with both values, so that no reader sees the group without it. A row that moves
- * leaves the old group first. An update that makes an older version of a row changes no group (KIP-914).
+ * <p>A row that stays in its group yields one update with both values, so that no intermediate aggregate is visible. A
+ * row that changes groups is subtracted from the old one first. Out-of-order updates of a versioned table are dropped
+ * (KIP-914).
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the rows' keys
- * @param <V> the rows' values
- * @param <KOut> the groups' keys
- * @param <VOut> the values to aggregate
+ * <p>Confined to the task's thread.
  */
 public final class RegroupTable<K, V, KOut, VOut> extends ContextualProcessor<K, Change<V>, KOut, Change<VOut>> {
     private static final Logger logger = LoggerFactory.getLogger(RegroupTable.class);
@@ -35,7 +31,6 @@ public final class RegroupTable<K, V, KOut, VOut> extends ContextualProcessor<K,
         this.selector = selector;
     }
 
-    /** Puts each row into the group that the selector says. */
     public static <K, V, KOut, VOut> ProcessorSupplier<K, Change<V>, KOut, Change<VOut>> by(
             KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KOut, ? extends VOut>> selector) {
         return () -> new RegroupTable<K, V, KOut, VOut>(selector);

@@ -1,8 +1,7 @@
 /**
- * The way of a table's updates from rows to groups, through a repartition topic that carries old and new values.
+ * The processor of {@code KTable.groupBy}, and the repartition format that carries old and new values.
  *
- * <p>Made by the suppliers that the plan holds, run by the worker of their task. May use what {@code dsl.operator} may, and that
- * package's updates.
+ * <p>Processors run on their task's thread. May use {@code dsl.operator} and its dependencies.
  */
 @NullMarked
 package io.streamwright.dsl.operator.regroup;

@@ -6,14 +6,7 @@ import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.FixedKeyRecord;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Passes on the records that a predicate accepts.
- *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** Implements {@code KStream.filter} and {@code filterNot}. */
 public final class FilterRecords<K extends @Nullable Object, V extends @Nullable Object>
         extends ContextualFixedKeyProcessor<K, V, V> {
     private final Predicate<? super K, ? super V> predicate;
@@ -24,18 +17,18 @@ public final class FilterRecords<K extends @Nullable Object, V extends @Nullable
         this.accepted = accepted;
     }
 
-    /** Passes on the records for which the predicate says {@code accepted}. */
+    /** Forwards the records for which the predicate returns {@code accepted}. */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyProcessorSupplier<K, V, V> where(
             Predicate<? super K, ? super V> predicate, boolean accepted) {
         return () -> new FilterRecords<>(predicate, accepted);
     }
 
-    /** Passes on the records that have a key. */
+    /** Forwards the records with a non-null key. */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyProcessorSupplier<K, V, V> keyed() {
         return () -> new FilterRecords<>((key, value) -> key != null, true);
     }
 
-    /** Passes on all records. */
+    /** Forwards all records. */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyProcessorSupplier<K, V, V> all() {
         return () -> new FilterRecords<>((key, value) -> true, true);
     }

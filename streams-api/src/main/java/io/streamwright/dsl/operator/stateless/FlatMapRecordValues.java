@@ -7,15 +7,7 @@ import io.streamwright.processor.api.FixedKeyRecord;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Makes any number of records, with the same key, of each.
- *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <VOut> the new values
- */
+/** Implements {@code KStream.flatMapValues}. */
 public final class FlatMapRecordValues<
                 K extends @Nullable Object, V extends @Nullable Object, VOut extends @Nullable Object>
         extends ContextualFixedKeyProcessor<K, V, VOut> {
@@ -25,7 +17,6 @@ public final class FlatMapRecordValues<
         this.mapper = mapper;
     }
 
-    /** Makes of each record one for each value that the mapper returns. */
     public static <K extends @Nullable Object, V extends @Nullable Object, VOut extends @Nullable Object>
             FixedKeyProcessorSupplier<K, V, VOut> with(
                     ValueMapperWithKey<? super K, ? super V, ? extends Iterable<? extends VOut>> mapper) {

@@ -8,16 +8,7 @@ import io.streamwright.processor.api.Record;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Makes any number of records of each.
- *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <KOut> the new keys
- * @param <VOut> the new values
- */
+/** Implements {@code KStream.flatMap}. */
 public final class FlatMapRecords<
                 K extends @Nullable Object,
                 V extends @Nullable Object,
@@ -34,7 +25,6 @@ public final class FlatMapRecords<
         this.mapper = mapper;
     }
 
-    /** Makes of each record those that the mapper returns. */
     public static <
                     K extends @Nullable Object,
                     V extends @Nullable Object,

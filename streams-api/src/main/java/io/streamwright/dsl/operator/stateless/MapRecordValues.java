@@ -6,15 +6,7 @@ import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.FixedKeyRecord;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives each record a new value.
- *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <VOut> the new values
- */
+/** Implements {@code KStream.mapValues}. */
 public final class MapRecordValues<
                 K extends @Nullable Object, V extends @Nullable Object, VOut extends @Nullable Object>
         extends ContextualFixedKeyProcessor<K, V, VOut> {

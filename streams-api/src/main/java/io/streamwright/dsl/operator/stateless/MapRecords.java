@@ -8,16 +8,7 @@ import io.streamwright.processor.api.Record;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Makes a new record of each.
- *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <KOut> the new keys
- * @param <VOut> the new values
- */
+/** Implements {@code KStream.map}. */
 public final class MapRecords<
                 K extends @Nullable Object,
                 V extends @Nullable Object,
@@ -31,7 +22,6 @@ public final class MapRecords<
         this.mapper = mapper;
     }
 
-    /** Makes of each record what the mapper returns. */
     public static <
                     K extends @Nullable Object,
                     V extends @Nullable Object,

@@ -6,14 +6,7 @@ import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.FixedKeyRecord;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Does something for each record and passes it on.
- *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** Implements {@code KStream.peek}. */
 public final class PeekRecords<K extends @Nullable Object, V extends @Nullable Object>
         extends ContextualFixedKeyProcessor<K, V, V> {
     private final ForeachAction<? super K, ? super V> action;
@@ -22,7 +15,6 @@ public final class PeekRecords<K extends @Nullable Object, V extends @Nullable O
         this.action = action;
     }
 
-    /** Does the action for each record. */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyProcessorSupplier<K, V, V> with(
             ForeachAction<? super K, ? super V> action) {
         return () -> new PeekRecords<>(action);

@@ -9,26 +9,16 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a line for each record.
+ * Prints a line for each record.
  *
- * <p>Thread-safe: a line is written under the lock of the output, which the tasks share. The output stays open, as processors are
- * made anew after an abort.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Thread-safe: tasks share the output stream and synchronize on it. It is never closed, because processors are
+ * recreated after an abort.
  */
 public final class PrintRecords<K extends @Nullable Object, V extends @Nullable Object> implements ForeachAction<K, V> {
     private final OutputStream output;
     private final String label;
     private final KeyValueMapper<? super K, ? super V, String> format;
 
-    /**
-     * Prints to an output.
-     *
-     * @param output where to
-     * @param label stands before each record
-     * @param format turns a record into text
-     */
     public PrintRecords(OutputStream output, String label, KeyValueMapper<? super K, ? super V, String> format) {
         this.output = output;
         this.label = label;

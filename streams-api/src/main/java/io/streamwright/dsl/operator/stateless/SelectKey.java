@@ -6,15 +6,7 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives each record a new key.
- *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <KOut> the new keys
- */
+/** Implements {@code KStream.selectKey}. */
 public final class SelectKey<K extends @Nullable Object, V extends @Nullable Object, KOut extends @Nullable Object>
         extends ContextualProcessor<K, V, KOut, V> {
     private final KeyValueMapper<? super K, ? super V, ? extends KOut> selector;

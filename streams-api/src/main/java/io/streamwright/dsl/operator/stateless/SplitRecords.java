@@ -8,25 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends each record to the first branch that wants it.
- *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** Forwards each record to the first branch whose predicate matches. */
 public final class SplitRecords<K extends @Nullable Object, V extends @Nullable Object>
         extends ContextualProcessor<K, V, K, V> {
 
-    /**
-     * A way that records may take. Immutable.
-     *
-     * @param child the node where it begins
-     * @param predicate which records want it
-     * @param <K> the keys
-     * @param <V> the values
-     */
+    /** The name of a branch's first node, and its predicate. */
     public record Branch<K extends @Nullable Object, V extends @Nullable Object>(
             String child, Predicate<? super K, ? super V> predicate) {}
 
@@ -38,12 +24,7 @@ public final class SplitRecords<K extends @Nullable Object, V extends @Nullable 
         this.defaultChild = defaultChild;
     }
 
-    /**
-     * Splits a stream.
-     *
-     * @param branches in the order in which records are offered
-     * @param defaultChild takes what no branch wants; empty: it is dropped
-     */
+    /** Returns the processor supplier. Unmatched records go to {@code defaultChild}, or are dropped if it is empty. */
     public static <K extends @Nullable Object, V extends @Nullable Object> ProcessorSupplier<K, V, K, V> into(
             List<Branch<K, V>> branches, Optional<String> defaultChild) {
         List<Branch<K, V>> fixed = List.copyOf(branches);

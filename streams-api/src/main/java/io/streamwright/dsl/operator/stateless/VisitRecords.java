@@ -6,14 +6,7 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Does something for each record at the end of a stream.
- *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- */
+/** Implements the terminal operations {@code KStream.foreach} and {@code print}. */
 public final class VisitRecords<K extends @Nullable Object, V extends @Nullable Object>
         extends ContextualProcessor<K, V, Void, Void> {
     private final ForeachAction<? super K, ? super V> action;
@@ -22,7 +15,6 @@ public final class VisitRecords<K extends @Nullable Object, V extends @Nullable 
         this.action = action;
     }
 
-    /** Does the action for each record. */
     public static <K extends @Nullable Object, V extends @Nullable Object> ProcessorSupplier<K, V, Void, Void> with(
             ForeachAction<? super K, ? super V> action) {
         return () -> new VisitRecords<>(action);

@@ -1,7 +1,7 @@
 /**
- * The operators that look at one record at a time and keep nothing.
+ * The stateless stream operators.
  *
- * <p>Run by the worker of their task. May use {@code kstream} and {@code processor}.
+ * <p>Processors run on their task's thread. May use {@code kstream} and {@code processor}.
  */
 @NullMarked
 package io.streamwright.dsl.operator.stateless;

@@ -17,7 +17,7 @@ final class EarliestCloses {
         return byStore.computeIfAbsent(store, any -> new EarliestClose());
     }
 
-    /** When the first window of a waiting record closes, or earlier. Owner: the worker of its task. */
+    /** A lower bound for the close times of one store's unmatched records. Confined to the task's thread. */
     static final class EarliestClose {
         private long closeMs = Long.MIN_VALUE;
 
@@ -30,17 +30,16 @@ final class EarliestCloses {
             return closeMs;
         }
 
-        /** Takes in a record that waits. */
+        /** Lowers the bound to cover a new unmatched record. */
         void lower(long newCloseMs) {
             closeMs = Math.min(closeMs, newCloseMs);
         }
 
-        /** Says what is known now. */
         void set(long newCloseMs) {
             closeMs = newCloseMs;
         }
 
-        /** Knows nothing any more, as after an abort. */
+        /** Resets the bound to unknown, as is needed after an abort. */
         void forget() {
             closeMs = Long.MIN_VALUE;
         }

@@ -4,21 +4,16 @@ import com.google.common.math.LongMath;
 import io.streamwright.dsl.operator.join.JoinType;
 import io.streamwright.kstream.JoinWindows;
 
-/**
- * Which times join, and when what is decided. Immutable.
- *
- * @param type which records have a result alone
- * @param windows how far apart in time records may be
- */
+/** Computes the time ranges, close times and retention of a stream-stream join. */
 public record JoinReach(JoinType type, JoinWindows windows) {
 
-    /** Returns the earliest time of the other stream that joins a record of one side. */
+    /** Returns the earliest timestamp on the opposite side that matches a record. */
     long fromMs(JoinSide side, long timestamp) {
         long backMs = side == JoinSide.LEFT ? windows.beforeMs : windows.afterMs;
         return Math.max(0, LongMath.saturatedSubtract(timestamp, backMs));
     }
 
-    /** Returns the latest time of the other stream that joins a record of one side. */
+    /** Returns the latest timestamp on the opposite side that matches a record. */
     long toMs(JoinSide side, long timestamp) {
         return LongMath.saturatedAdd(timestamp, side == JoinSide.LEFT ? windows.afterMs : windows.beforeMs);
     }
@@ -34,14 +29,14 @@ public record JoinReach(JoinType type, JoinWindows windows) {
         return LongMath.saturatedSubtract(endMs, side == JoinSide.LEFT ? windows.afterMs : windows.beforeMs);
     }
 
-    /** Returns whether a record of a side has a result alone if there is none with others. */
+    /** Returns whether unmatched records of this side produce results. */
     boolean keeps(JoinSide side) {
         return side == JoinSide.LEFT ? type.keepsLeft() : type.keepsRight();
     }
 
     /**
-     * Returns how long stores keep records: as long as Kafka Streams does, and until their window has closed. The former is less where
-     * the other record cannot be earlier, or cannot be later.
+     * Returns the store retention: window size plus grace, as in Kafka Streams, extended if necessary to last until a
+     * record's window has closed. One-sided windows need the extension.
      */
     public long retentionMs() {
         long sizeMs = LongMath.saturatedAdd(windows.size(), windows.gracePeriodMs());

@@ -2,9 +2,7 @@ package io.streamwright.dsl.operator.streamjoin;
 
 /** The two streams of a join. */
 enum JoinSide {
-    /** This stream. */
     LEFT,
-    /** The other stream. */
     RIGHT;
 
     JoinSide opposite() {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * first emits the unmatched results of the windows that it closes. Then it is paired with every stored partner, as in an inner join,
  * even one whose unmatched result was emitted already.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
  * @param <K> the keys
  * @param <V1> the values of the left stream
@@ -42,13 +42,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
     private final ValueJoinerWithKey<@Nullable K, @Nullable V, @Nullable VOther, VOut> joiner;
     private @Nullable Opened<K, V1, V2, VOther> opened;
 
-    /**
-     * Makes one side.
-     *
-     * @param work the whole join
-     * @param side whose records come in
-     * @param joiner makes results of a value of this side and one of the other
-     */
+    /** Creates the processor of one side. The joiner takes this side's value first. */
     JoinStreams(
             StreamJoinWork<K, V1, V2, VOut> work,
             JoinSide side,
@@ -142,10 +136,10 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
     }
 
     /**
-     * What an open processor works with. Immutable; what it holds has owners of its own.
+     * The stores of an initialized processor.
      *
-     * @param others keeps the records of the other side
-     * @param pending keeps the records without a match; null if they have no result
+     * @param others the records of the opposite side
+     * @param pending the unmatched records; null for an inner join
      */
     private record Opened<K, V1, V2, VOther>(
             KeptRecords<K, VOther> others, @Nullable PendingRecords<K, V1, V2> pending) {}

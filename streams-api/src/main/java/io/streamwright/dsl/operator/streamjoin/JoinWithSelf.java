@@ -13,16 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins each record of a stream with those of the same stream, itself among them, with one store for both sides (KIP-862).
+ * Joins a stream with itself, using one store for both sides (KIP-862).
  *
- * <p>Results come as if there were two stores: first those of the record as a record of this stream, when it is not yet there as one of
- * the other; then those of the record as one of the other, itself included.
+ * <p>Results have the same order as with two stores: first those with the record on the left, excluding the match with
+ * itself, then those with the record on the right, including it.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <VOut> the results
+ * <p>Confined to the task's thread.
  */
 final class JoinWithSelf<K, V, VOut extends @Nullable Object>
         extends ContextualProcessor<@Nullable K, Kept<V>, @Nullable K, VOut> {
@@ -61,7 +57,7 @@ final class JoinWithSelf<K, V, VOut extends @Nullable Object>
                 records.find(key, reach.fromMs(JoinSide.LEFT, timestamp), reach.toMs(JoinSide.LEFT, timestamp))) {
             while (others.hasNext()) {
                 KeyValue<Long, V> other = others.next();
-                // The record is there already: it is the last of those of its time.
+                // Skip the record itself, which is the last one stored with its timestamp.
                 if (other.key != timestamp || (others.hasNext() && others.peekNextKey() == timestamp)) {
                     pass(keyed, other.key, joiner.apply(key, value, other.value));
                 }

@@ -9,12 +9,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the records of one stream where those of the other find them, and passes them on to be joined.
+ * Writes one side's records to its window store, and forwards them to the join processor.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Confined to the task's thread.
  */
 public final class KeepRecords<K, V> extends ContextualProcessor<@Nullable K, @Nullable V, @Nullable K, Kept<V>> {
     private final String storeName;
@@ -24,11 +21,7 @@ public final class KeepRecords<K, V> extends ContextualProcessor<@Nullable K, @N
         this.storeName = storeName;
     }
 
-    /**
-     * Keeps records.
-     *
-     * @param storeName of a window store that keeps duplicates
-     */
+    /** Returns the processor supplier. The named window store must retain duplicates. */
     public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, @Nullable K, Kept<V>> in(String storeName) {
         return () -> new KeepRecords<>(storeName);
     }

@@ -12,20 +12,13 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one stream that wait to be joined, in the store that keeps them, with their headers if it does.
+ * The window store of one join side, with or without header support.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Confined to the task's thread.
  */
 interface KeptRecords<K, V> {
 
-    /**
-     * Opens the records of a stream.
-     *
-     * @param storeName of a window store that keeps duplicates
-     */
+    /** Opens the named window store, which must retain duplicates. */
     @SuppressWarnings("unchecked") // the store is this join's
     static <K, V> KeptRecords<K, V> in(ProcessingContext context, String storeName) {
         StateStore store = context.getStateStore(storeName);
@@ -34,16 +27,14 @@ interface KeptRecords<K, V> {
                 : new Plain<>((WindowStore<K, V>) store);
     }
 
-    /** Keeps a record under a key. */
     void keep(K key, Record<?, ? extends @Nullable V> record);
 
-    /** Returns the values of a key in a range of times, both ends inside, the earliest first; to be closed. */
+    /** Returns a key's values in {@code [fromMs, toMs]}, oldest first. The caller must close the iterator. */
     WindowStoreIterator<V> find(K key, long fromMs, long toMs);
 
-    /** Returns where they are kept. */
     WindowStore<K, ?> store();
 
-    /** Values alone. Owner: as above. */
+    /** Stores values only. */
     record Plain<K, V>(WindowStore<K, V> store) implements KeptRecords<K, V> {
         @Override
         public void keep(K key, Record<?, ? extends @Nullable V> record) {
@@ -56,7 +47,7 @@ interface KeptRecords<K, V> {
         }
     }
 
-    /** Values with timestamps and headers. Owner: as above. */
+    /** Stores values with timestamps and headers. */
     record WithHeaders<K, V>(TimestampedWindowStoreWithHeaders<K, V> store) implements KeptRecords<K, V> {
         @Override
         public void keep(K key, Record<?, ? extends @Nullable V> record) {
@@ -73,7 +64,7 @@ interface KeptRecords<K, V> {
         }
     }
 
-    /** Values without what is kept beside them. Owner: as above. */
+    /** An iterator that strips timestamps and headers from the values. */
     record Values<V>(WindowStoreIterator<ValueTimestampHeaders<V>> kept) implements WindowStoreIterator<V> {
         @Override
         public boolean hasNext() {

@@ -5,19 +5,15 @@ import java.util.Arrays;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * The key of records that wait for a match, in the bytes that Kafka Streams has for it: their timestamp in eight bytes, big-endian, a
- * one for this stream and a zero for the other, and the serialized key. Immutable.
- *
- * @param timestamp of the records
- * @param side whose records they are
- * @param key serialized
+ * The store key of unmatched records, in the Kafka Streams format: an 8-byte big-endian timestamp, a side byte (1 for
+ * left, 0 for right) and the serialized record key.
  */
 record PendingKey(long timestamp, JoinSide side, byte[] key) {
     private static final int PREFIX_BYTES = Long.BYTES + 1;
     private static final byte LEFT = 1;
     private static final byte RIGHT = 0;
 
-    /** Returns a bound between the keys of earlier records and those of a time. */
+    /** Returns a bound that sorts after all keys with an earlier timestamp and before all others. */
     static Bytes bound(long timestamp) {
         return Bytes.wrap(
                 ByteBuffer.allocate(Long.BYTES).putLong(Math.max(0, timestamp)).array());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The records of a join that have no match yet, until one comes or their window closes.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  *
  * @param <K> the keys
  * @param <V1> the values of this stream
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingRecords<K, V1, V2> {
 
-    /** Takes a record that stays without a match: it has one of the values. */
+    /** Receives an unmatched record; the value of the opposite side is null. */
     interface Receiver<K, V1, V2> {
         void accept(K key, @Nullable V1 left, @Nullable V2 right, long timestamp);
     }
@@ -54,12 +54,11 @@ final class PendingRecords<K, V1, V2> {
         this.serdes = serdes;
     }
 
-    /** Opens what waits in the store of a task. */
     static <K, V1, V2> PendingRecords<K, V1, V2> open(
             ProcessorContext<?, ?> context, PendingStore<K, V1, V2> described, JoinReach reach, OperatorClock clock) {
         KeyValueStore<Bytes, byte[]> store = context.getStateStore(described.name());
         EarliestClose earliestClose = described.closes().of(store);
-        earliestClose.forget(); // the processor is new: perhaps an abort took back what was known
+        earliestClose.forget(); // an abort may have invalidated the bound
         String serdeTopic = context.applicationId() + "-" + described.name() + "-changelog";
         return new PendingRecords<>(store, earliestClose, reach, clock, serdeTopic, Serdes.of(context, described));
     }
@@ -68,7 +67,7 @@ final class PendingRecords<K, V1, V2> {
         return clock;
     }
 
-    /** Lets a record wait. */
+    /** Stores a record that has no match yet. */
     void add(JoinSide side, K key, Object value, long timestamp) {
         Bytes stored = key(side, key, timestamp);
         byte[] bytes = serdes.values(side).serializer().serialize(serdeTopic, value);
@@ -78,7 +77,7 @@ final class PendingRecords<K, V1, V2> {
         }
     }
 
-    /** Lets no record of a key and time wait any longer. */
+    /** Removes all of a side's unmatched records with this key and timestamp. */
     void remove(JoinSide side, K key, long timestamp) {
         Bytes stored = key(side, key, timestamp);
         if (store.get(stored) != null) {
@@ -92,7 +91,7 @@ final class PendingRecords<K, V1, V2> {
         return new PendingKey(timestamp, side, bytes).toBytes();
     }
 
-    /** Takes out the records whose windows have closed: by timestamp, those of the other stream first. */
+    /** Removes and emits the records whose windows have closed, in timestamp order, right before left on ties. */
     void takeClosed(Receiver<K, V1, V2> receiver) {
         long streamTimeMs = clock.timeMs();
         if (!earliestClose.isBefore(streamTimeMs)) {
@@ -140,10 +139,10 @@ final class PendingRecords<K, V1, V2> {
         }
     }
 
-    /** The serdes of a join, with the defaults for those that are open. Owner: as above. */
+    /** The join's serdes, with defaults resolved. */
     private record Serdes<K, V1, V2>(Serde<K> keys, Serde<V1> left, Serde<V2> right) {
 
-        @SuppressWarnings("unchecked") // the defaults have the types of the program's keys and values
+        @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
         static <K, V1, V2> Serdes<K, V1, V2> of(ProcessorContext<?, ?> context, PendingStore<K, V1, V2> described) {
             Serde<K> keys = described.keys();
             Serde<V1> left = described.left();

@@ -3,15 +3,7 @@ package io.streamwright.dsl.operator.streamjoin;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where records wait that have no match yet. Immutable, but for what it finds out about open stores.
- *
- * @param name of the store
- * @param keys null: the configured default
- * @param left serde of this stream's values; null: the configured default
- * @param right serde of the other stream's values; null: the configured default
- * @param closes when windows of waiting records close
- */
+/** Describes the store of unmatched records. A null serde selects the configured default. */
 record PendingStore<K, V1, V2>(
         String name,
         @Nullable Serde<K> keys,

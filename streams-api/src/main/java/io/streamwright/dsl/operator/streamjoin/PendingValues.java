@@ -7,9 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that wait for a match under one key, in the bytes that Kafka Streams has for them: a one for a list of parts of any length,
- * their number, and for each its length, a one for this stream or a zero for the other, and the serialized value. Thread-safe: holds
- * nothing.
+ * The list of unmatched values under one store key, in the Kafka Streams format: the byte 1 (variable-size entries), a
+ * 4-byte count, and per entry a 4-byte length, a side byte (1 for left, 0 for right) and the serialized value.
  */
 final class PendingValues {
     private static final byte PARTS_OF_ANY_LENGTH = 1;
@@ -18,13 +17,7 @@ final class PendingValues {
 
     private PendingValues() {}
 
-    /**
-     * Returns the bytes with one more value.
-     *
-     * @param stored the bytes before; null if there was no value
-     * @param side whose value it is
-     * @param value serialized
-     */
+    /** Returns the serialized list with a value appended. A null {@code stored} is the empty list. */
     static byte[] with(byte @Nullable [] stored, JoinSide side, byte[] value) {
         byte[] before = stored == null ? new byte[] {PARTS_OF_ANY_LENGTH, 0, 0, 0, 0} : stored;
         byte[] after = Arrays.copyOf(before, before.length + Integer.BYTES + SIDE_BYTES + value.length);

@@ -13,7 +13,7 @@ import java.util.Map;
  *
  * <p>An idle aggregation is not waited for, or a rare input would stall all results. Its later updates to emitted windows are late.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  */
 final class SlowestInput {
     /** The wall-clock time after which an aggregation whose stream time stands still is idle. */

@@ -21,15 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the updates of a table back, and passes on the last one of each key when stream time says so.
+ * Implements {@code KTable.suppress}: buffers updates, and emits the latest one per key when it is due.
  *
- * <p>What is passed on has the timestamp, headers and origin of the record that made it, and as its old value the one that was passed on
- * before. Stream time is that of the updates that came here.
+ * <p>An emitted update keeps its timestamp, headers and record metadata, and has the previously emitted value as its
+ * old value. Stream time is based on the updates that reach this operator.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Confined to the task's thread.
  */
 public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>, K, Change<V>> implements EmitOnCommit {
     private static final Logger logger = LoggerFactory.getLogger(SuppressTable.class);
@@ -48,17 +45,14 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     }
 
     /**
-     * What the program asks for. Immutable.
+     * The settings of a suppression.
      *
      * @param node the operator's name
      * @param store the name of its buffer
-     * @param untilWindowCloses whether updates wait for the end of their key's window; otherwise their own time counts
-     * @param waitMs how long they wait behind that time
-     * @param limits of what waits
+     * @param untilWindowCloses whether {@code waitMs} counts from the window end rather than the update's timestamp
      */
     public record Rule(String node, String store, boolean untilWindowCloses, long waitMs, BufferLimits limits) {}
 
-    /** Holds updates back by a rule. */
     public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<V>> by(Rule rule, UpstreamWindows upstream) {
         return () -> new SuppressTable<>(rule, upstream);
     }
@@ -171,10 +165,10 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     }
 
     private void passOnFirst(TimeOrderedBuffer<K, V> waiting) {
-        // Taken out first: those that it is forwarded to know it.
+        // Remove before forwarding, so that downstream lookups see the new value.
         TimeOrderedBuffer.Update<K, V> update = waiting.takeFirst();
         if (update.newValue() == null && rule.untilWindowCloses) {
-            return; // nothing was passed on of this window, so there is nothing to delete
+            return; // nothing was emitted for this window, so no tombstone is needed
         }
         Change<V> change = new Change<>(update.newValue(), update.oldValue());
         Origins.forward(

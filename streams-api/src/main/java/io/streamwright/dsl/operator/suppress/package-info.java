@@ -1,7 +1,7 @@
 /**
- * The operator that holds updates back until their time has come.
+ * The {@code KTable.suppress} operator.
  *
- * <p>Processors run on the worker of their task. May use {@code dsl.operator}, the public packages and {@code topology}.
+ * <p>Processors run on their task's thread. May use {@code dsl.operator}, the public packages and {@code topology}.
  */
 @NullMarked
 package io.streamwright.dsl.operator.suppress;

@@ -15,15 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes rows by a program's transformer when joins look them up: each join has a transformer of its own.
- *
- * <p>It gets missing rows as well, as it gets deletions.
- *
- * <p>Immutable; what it opens belongs to the worker of a task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <VOut> the new values
+ * Applies a user's value transformer to the rows that a join looks up. Each join processor has its own transformer,
+ * which receives a null value for a missing row, as it does for a tombstone.
  */
 public final class TransformRows<K extends @Nullable Object, V, VOut> implements RowOperation<K, V, VOut> {
     private static final long UNKNOWN_MS = -1;
@@ -31,12 +24,7 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
     private final ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VOut> supplier;
     private final Set<String> stores;
 
-    /**
-     * Starts with a program's transformer.
-     *
-     * @param supplier makes transformers
-     * @param connected names of stores that they use besides those that the supplier brings
-     */
+    /** Creates the operation. {@code connected} names stores in addition to those that the supplier declares. */
     public TransformRows(
             ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VOut> supplier, List<String> connected) {
         this.supplier = supplier;

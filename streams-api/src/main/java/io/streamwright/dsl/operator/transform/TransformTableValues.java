@@ -19,15 +19,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each row the value that a program's transformer makes of it, deletions included.
+ * Implements {@code KTable.transformValues}. The transformer also receives tombstones.
  *
- * <p>Where the result is not kept, old values are made by the transformer too, after the new ones.
+ * <p>If the result is not materialized and old values are needed, the old value is transformed too, after the new one.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <VOut> the new values
+ * <p>Confined to the task's thread.
  */
 public final class TransformTableValues<K, V, VOut> extends ContextualProcessor<K, Change<V>, K, Change<VOut>>
         implements EmitOnCommit {
@@ -42,7 +38,7 @@ public final class TransformTableValues<K, V, VOut> extends ContextualProcessor<
         this.role = role;
     }
 
-    /** Gives each row the value that a transformer returns; the stores that its supplier brings come along. */
+    /** Returns a processor supplier that declares the same stores as the transformer supplier. */
     public static <K, V, VOut> ProcessorSupplier<K, Change<V>, K, Change<VOut>> with(
             ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VOut> supplier, TableRole role) {
         return new ProcessorSupplier<>() {

@@ -24,9 +24,9 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transformer sees of its processor's context: all but forwarding.
+ * The context given to a value transformer, which does not allow forwarding.
  *
- * <p>Owner: the worker of its task.
+ * <p>Confined to the task's thread.
  */
 final class TransformerContext implements ProcessorContext {
     private final ProcessingContext processor;
@@ -37,11 +37,9 @@ final class TransformerContext implements ProcessorContext {
     }
 
     /**
-     * What the transformer is called for. Immutable, but for the headers.
+     * The record context of the current transformer call.
      *
-     * @param timestampMs when it happened
-     * @param headers of the record
-     * @param origin where the record came from; empty if it is none of a topic
+     * @param origin empty if the call was not caused by a record from a topic
      */
     record AtWork(long timestampMs, Headers headers, Optional<RecordMetadata> origin) {
         static AtWork withoutRecord(long timestampMs) {
@@ -49,7 +47,7 @@ final class TransformerContext implements ProcessorContext {
         }
     }
 
-    /** Returns what a transformer makes of a row. */
+    /** Calls the transformer with the given record context. */
     <K extends @Nullable Object, V, VOut> @Nullable VOut transform(
             ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer,
             AtWork work,

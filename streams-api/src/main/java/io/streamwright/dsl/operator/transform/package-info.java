@@ -1,8 +1,7 @@
 /**
- * The operator that gives rows new values by a program's transformer, and what the transformer sees of its processor.
+ * The {@code KTable.transformValues} operator and its transformer context.
  *
- * <p>Made by the suppliers that the lowering asks for, run by the worker of their task. May use what {@code dsl.operator} may, and
- * that package's stored tables.
+ * <p>Processors run on their task's thread. May use {@code dsl.operator} and its dependencies.
  */
 @NullMarked
 package io.streamwright.dsl.operator.transform;

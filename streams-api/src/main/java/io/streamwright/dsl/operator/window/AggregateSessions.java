@@ -31,16 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds each record of a stream to the session of its key that it is near to, and makes one of several that it is near to.
+ * Aggregates a stream into sessions, merging all sessions within the inactivity gap of a record.
  *
- * <p>Sessions that end or start elsewhere than before are deleted, and their deletions passed on, before the new one is put: nobody
- * sees a record in two sessions. What is passed on is dated with the end of its session.
+ * <p>Replaced sessions are deleted, and their tombstones forwarded, before the merged session is written, so that a
+ * record never appears in two sessions. Results have the session end as their timestamp.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <A> the aggregates
+ * <p>Confined to the task's thread.
  */
 public final class AggregateSessions<K, V extends @Nullable Object, A>
         extends ContextualProcessor<@Nullable K, V, Windowed<K>, Change<A>> implements EmitOnCommit {
@@ -69,15 +65,6 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         this.role = role;
     }
 
-    /**
-     * Aggregates in sessions.
-     *
-     * @param windows how far records of a session may be apart
-     * @param emission when results are passed on
-     * @param merge what an aggregate starts from, and how several become one
-     * @param adding brings a record into an aggregate
-     * @param role what the program asks of the result
-     */
     public static <K, V extends @Nullable Object, A>
             ProcessorSupplier<@Nullable K, V, Windowed<K>, Change<A>> aggregating(
                     SessionWindows windows,
@@ -166,7 +153,7 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
     }
 
     private List<KeyValue<Windowed<K>, A>> near(SessionStore<K, A> store, K key, long timestamp) {
-        // A final result stays true: what has closed is not near, however long the store keeps it.
+        // Final results must not change, so closed sessions are not merged even if they are still in the store.
         long earliestMs = emitsFinal || role.needsFinalWindows() ? closeMs() : 0;
         List<KeyValue<Windowed<K>, A>> near = new ArrayList<>();
         try (KeyValueIterator<Windowed<K>, A> found = store.findSessions(

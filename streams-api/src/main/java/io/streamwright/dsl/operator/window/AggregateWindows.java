@@ -21,13 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds each record of a stream to the aggregates of its key in the windows that its time is in.
+ * Adds each record to its key's aggregate in every window that contains its timestamp.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <A> the aggregates
+ * <p>Confined to the task's thread.
  */
 public final class AggregateWindows<K, V extends @Nullable Object, A>
         extends ContextualProcessor<@Nullable K, V, Windowed<K>, Change<A>> implements EmitOnCommit {
@@ -51,14 +47,6 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
         this.role = role;
     }
 
-    /**
-     * Aggregates in windows.
-     *
-     * @param windowing which windows a record changes
-     * @param emission when results are passed on
-     * @param adding brings a record into an aggregate
-     * @param role what the program asks of the result
-     */
     public static <K, V extends @Nullable Object, A>
             ProcessorSupplier<@Nullable K, V, Windowed<K>, Change<A>> aggregating(
                     Windowing windowing, EmitStrategy emission, AggregateStep<K, V, A> adding, TableRole role) {

@@ -15,7 +15,7 @@ import io.streamwright.topology.OperatorNotes;
  * Finds and forwards the final results of time windows. They have no headers, because the record that closes a window is
  * not part of it.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class ClosedWindows<K, A> implements FinalResults.Rows<K, ValueAndTimestamp<A>> {
     private final Windowing windowing;

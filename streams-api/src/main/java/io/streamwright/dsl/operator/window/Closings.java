@@ -4,10 +4,10 @@ import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.topology.OperatorNotes;
 
 /**
- * Up to when the windows of a store have closed. The task keeps it: an operator that is made anew, or another one with the same store, goes
- * on from there.
+ * Tracks the time up to which a store's windows have closed. The task holds the value, so that a recreated operator, or
+ * another one on the same store, continues from it.
  *
- * <p>Owner: the worker of the task.
+ * <p>Confined to the task's thread.
  */
 final class Closings {
     private final ProcessingContext context;
@@ -24,7 +24,7 @@ final class Closings {
         return context instanceof OperatorNotes notes ? Math.max(closedMs, notes.closedMs(store)) : closedMs;
     }
 
-    /** Windows have closed up to a time. */
+    /** Records that windows have closed up to this time. */
     void reach(long closeMs) {
         closedMs = closeMs;
         if (context instanceof OperatorNotes notes) {

@@ -14,13 +14,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads and writes keys in windows with the configured default serde of keys.
- *
- * <p>Owner: the program it belongs to.
- *
- * @param <K> the keys
- */
+/** A serde for windowed keys that wraps the configured default key serde. Each instance belongs to one topology. */
 public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
     private static final String MISSING =
             "a windowed aggregation has no key serde: set default.key.serde, or name one with Grouped or Materialized";
@@ -35,13 +29,11 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
         this.deserializer = new Reading<>(reading);
     }
 
-    /** Makes a serde of keys in time windows. */
     public static <K> DefaultWindowedSerde<K> ofWindows(Windowing windowing) {
         return new DefaultWindowedSerde<>(
                 TimeWindowedSerializer::new, keys -> new WindowingDeserializer<>(keys, windowing));
     }
 
-    /** Makes a serde of keys in sessions. */
     public static <K> DefaultWindowedSerde<K> ofSessions() {
         return new DefaultWindowedSerde<>(SessionWindowedSerializer::new, SessionWindowedDeserializer::new);
     }
@@ -56,7 +48,6 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
         return deserializer;
     }
 
-    /** Writes. Owner: as above. */
     private static final class Writing<K> implements WindowedSerializer<K>, DefaultSerdesAware {
         private final Function<Serializer<K>, WindowedSerializer<K>> writing;
         private @Nullable WindowedSerializer<K> keys;
@@ -66,7 +57,7 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // the configured default serde is for whatever type the program uses it with
+        @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
         public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
             keys = keySerde == null ? null : writing.apply((Serializer<K>) keySerde.serializer());
         }
@@ -96,7 +87,6 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
         }
     }
 
-    /** Reads. Owner: as above. */
     private static final class Reading<K> implements Deserializer<Windowed<K>>, DefaultSerdesAware {
         private final Function<Deserializer<K>, Deserializer<Windowed<K>>> reading;
         private @Nullable Deserializer<Windowed<K>> keys;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Closed windows stay in the store for queries, so a paused emission commits its range and the number of rows done.
  * The rows of that range no longer change, and nothing expires during a pause.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  *
  * @param <K> the keys
  * @param <S> the stored values
@@ -131,7 +131,7 @@ final class FinalResults<K, S> implements AutoCloseable, HeldBack.Emission {
         /** Opens the rows, in the same order each time. */
         KeyValueIterator<Windowed<K>, S> open(long fromMs, long toMs);
 
-        /** Returns whether the next row is one of them, where {@link #open} also finds others. */
+        /** Returns whether the next row closes in this range, since {@link #open} may return additional rows. */
         default boolean closes(KeyValueIterator<Windowed<K>, S> range, long fromMs, long toMs) {
             return true;
         }

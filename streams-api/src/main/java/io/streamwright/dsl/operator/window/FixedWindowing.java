@@ -7,11 +7,7 @@ import io.streamwright.kstream.Windows;
 import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Windows that do not depend on the records; their ends are outside. Immutable.
- *
- * @param windows how time is cut
- */
+/** Windows with exclusive ends and boundaries that do not depend on the records, such as tumbling windows. */
 record FixedWindowing(Windows<?> windows) implements Windowing {
 
     @Override

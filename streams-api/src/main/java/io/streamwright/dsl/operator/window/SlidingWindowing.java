@@ -12,27 +12,27 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Windows that begin and end with the records; both their ends are inside (KIP-450). Immutable.
+ * Sliding windows, whose inclusive boundaries are determined by record timestamps (KIP-450).
  *
- * <p>A record at {@code t} is in every window of its key that starts between {@code t - difference} and {@code t}. Three more may begin
- * with it:
+ * <p>A record at {@code t} is added to every window of its key that starts in {@code [t - difference, t]}. It may also
+ * create three windows:
+ *
  * <ul>
- *   <li>its left window, which ends at {@code t}: it holds what the window before it holds, if that reaches to it;
- *   <li>its right window, which starts at {@code t + 1}, if a later record is in it: it holds what the last window that starts up to
- *       {@code t} held before the record came, for that starts behind the record before;
- *   <li>the right window of the record before, if the record is the first in it.
+ *   <li>its left window, which ends at {@code t}. This starts from the preceding window's aggregate if the previous
+ *       record lies within it;
+ *   <li>its right window, which starts at {@code t + 1}, if a later record lies within it. This copies the prior
+ *       aggregate of the last window that starts at or before {@code t}, since that starts after the previous record;
+ *   <li>the previous record's right window, if this record is the first in it.
  * </ul>
- * Left windows that would start before the epoch are one, which starts with it.
  *
- * <p>The timestamp of a window's row is that of the last record in it: so the record before is known without keeping records.
- *
- * @param windows how far the records of a window may be apart
+ * <p>Left windows that would start before the epoch are combined into one that starts at 0. A window's row has the
+ * timestamp of its latest record, which identifies the previous record without storing records.
  */
 record SlidingWindowing(SlidingWindows windows) implements Windowing {
 
     /**
-     * A record at stream time less the grace period and one millisecond may begin the right window of the record before, which is
-     * known by the window that ends there: it starts two differences and two milliseconds behind stream time less the grace period.
+     * Extra retention. A record at {@code streamTime - grace - 1} may create the previous record's right window. That
+     * record is found through its left window, which may start at {@code streamTime - grace - 2 * difference - 2}.
      */
     private static final long BEHIND_LEAST_MS = 2;
 
@@ -111,16 +111,16 @@ record SlidingWindowing(SlidingWindows windows) implements Windowing {
         return "[" + window.start() + "," + window.end() + "]";
     }
 
-    /** Adds one record. Owner: the worker of the task. */
+    /** The working state for adding one record. Confined to the task's thread. */
     private final class Step<K, V extends @Nullable Object, A> {
         private final Record<K, V> record;
         private final WindowRows<K, V, A> rows;
         private final long closeMs;
         private final long timestamp;
         private final Set<Long> starts = new HashSet<>();
-        /** Of the last record before this one; empty as long as none is known. */
+        /** The timestamp of the previous record; empty until one is found. */
         private OptionalLong previousMs = OptionalLong.empty();
-        /** The last window that starts up to the record and reaches behind it, as it was before the record; null if there is none. */
+        /** The prior aggregate of the last window that contains the record and ends after it, or null. */
         private @Nullable ValueAndTimestamp<A> around;
 
         private long aroundStartMs = -1;
@@ -146,7 +146,7 @@ record SlidingWindowing(SlidingWindows windows) implements Windowing {
                     } else if (window.key == leftMs) {
                         addTo(window);
                         if (window.value.timestamp() == timestamp) {
-                            return; // a record of this time was there before: all that begins with it has begun
+                            return; // an earlier record with this timestamp already created the windows
                         }
                         previousMs = OptionalLong.of(window.value.timestamp());
                     } else if (window.key <= timestamp) {
@@ -179,7 +179,7 @@ record SlidingWindowing(SlidingWindows windows) implements Windowing {
                 }
             }
             if (around == null) {
-                around = first; // without one that starts behind an earlier record, all of the first window is later
+                around = first; // no earlier record has a right window, so the first window holds only later ones
             }
             beginRight();
             beginRightOfPrevious();
@@ -224,7 +224,7 @@ record SlidingWindowing(SlidingWindows windows) implements Windowing {
             }
         }
 
-        /** Returns whether a window still takes records; one that does not is none of the record's. */
+        /** Returns whether a window is open, and reports the record as late for it if not. */
         private boolean isOpen(long startMs) {
             if (startMs + sizeMs() >= closeMs) {
                 return true;

@@ -3,7 +3,7 @@ package io.streamwright.dsl.operator.window;
 import io.streamwright.processor.StateStore;
 import io.streamwright.topology.StreamTimeKeeper;
 
-/** The time up to which an operator had taken records when its store was last committed. Thread-safe: holds nothing. */
+/** Reads the stream time that a store has recorded. */
 public final class StreamTime {
     private static final long NONE_MS = -1;
 

@@ -22,13 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The aggregates of an operator by key and window: every change is written at once, and passed on as the program wants it.
+ * The windowed aggregates of an operator. Updates are written immediately, and forwarded according to the emit strategy
+ * and caching.
  *
- * <p>Owner: the worker of its task.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <A> the aggregates
+ * <p>Confined to the task's thread.
  */
 final class WindowRows<K, V extends @Nullable Object, A> {
     private static final Logger logger = LoggerFactory.getLogger(WindowRows.class);
@@ -61,12 +58,12 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         return store;
     }
 
-    /** Returns the windows of a key that start in a range of times, both ends inside, the latest first. */
+    /** Returns a key's windows that start in {@code [fromMs, toMs]}, latest first. */
     WindowStoreIterator<ValueAndTimestamp<A>> latestFirst(K key, long fromMs, long toMs) {
         return store.backwardFetch(key, fromMs, toMs);
     }
 
-    /** Returns the same, the earliest first. */
+    /** Returns a key's windows that start in {@code [fromMs, toMs]}, earliest first. */
     WindowStoreIterator<ValueAndTimestamp<A>> earliestFirst(K key, long fromMs, long toMs) {
         return store.fetch(key, fromMs, toMs);
     }
@@ -81,14 +78,14 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         write(record, key, before, after, timestamp);
     }
 
-    /** Begins a window with a record and what lies in it already; null if nothing does. */
+    /** Creates a window from a record and the aggregate of the other records in it, which is null if there are none. */
     void begin(Record<K, V> record, Window window, @Nullable A others) {
         A after = adding.apply(record.key(), record.value(), others);
         Windowed<K> key = new Windowed<>(record.key(), window);
         write(record, key, rows.row(key), after, record.timestamp());
     }
 
-    /** Begins a window that a record brings without being in it. */
+    /** Creates a window that does not contain the triggering record, from an existing aggregate. */
     void begin(Record<K, V> cause, Window window, ValueAndTimestamp<A> row) {
         Windowed<K> key = new Windowed<>(cause.key(), window);
         write(cause, key, rows.row(key), row.value(), row.timestamp());
@@ -104,7 +101,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         }
     }
 
-    /** Says that a record came when a window took no more. */
+    /** Reports that a record was dropped for a closed window. */
     void dropAsLate(Record<K, V> record, String window, long closeMs) {
         DroppedRecords.late(
                 logger,

@@ -11,17 +11,13 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes keys in windows to a topic, all windows of a key to the same partition.
- *
- * <p>Owner: the program it belongs to.
- *
- * @param <K> the keys
+ * Serializes windowed keys for a sink, so that all windows of a key go to the same partition. Each instance belongs to
+ * one topology.
  */
 public final class WindowedSinkSerializer<K>
         implements Serializer<Windowed<K>>, DefaultSerdesAware, PartitionKeySerializer {
     private final WindowedSerializer<K> keys;
 
-    /** Writes as another serializer does. */
     public WindowedSinkSerializer(WindowedSerializer<K> keys) {
         this.keys = keys;
     }
@@ -49,7 +45,7 @@ public final class WindowedSinkSerializer<K>
     }
 
     @Override
-    @SuppressWarnings("unchecked") // whoever sends a record through this sink has serialized its key here
+    @SuppressWarnings("unchecked") // the sink has already passed the same key to serialize()
     public byte @Nullable [] partitionKey(String topic, Headers headers, Object key) {
         return keys.serializeBaseKey(topic, headers, (Windowed<K>) key);
     }

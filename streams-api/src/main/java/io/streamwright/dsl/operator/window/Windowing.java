@@ -7,15 +7,15 @@ import io.streamwright.kstream.Windows;
 import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
 
-/** Which windows of time a record changes, and how long they take records. Immutable. */
+/** Assigns records to time windows, and determines when the windows close. */
 public sealed interface Windowing permits FixedWindowing, SlidingWindowing {
 
-    /** Cuts time as the program says, whatever the records. */
+    /** Returns the windowing for tumbling, hopping, unlimited or custom windows. */
     static Windowing of(Windows<?> windows) {
         return new FixedWindowing(windows);
     }
 
-    /** Lets windows begin and end with the records. */
+    /** Returns the windowing for sliding windows. */
     static Windowing of(SlidingWindows windows) {
         return new SlidingWindowing(windows);
     }
@@ -23,25 +23,24 @@ public sealed interface Windowing permits FixedWindowing, SlidingWindowing {
     /** Returns the time between start and end of a window, in ms. */
     long sizeMs();
 
-    /** Returns how much stream time must have passed since a window's end until it takes no more records, in ms. */
+    /** Returns the grace period, in milliseconds of stream time after the window end. */
     long graceMs();
 
-    /** Returns whether windows begin and end with the records. */
     boolean isSliding();
 
     /** Describes the window boundaries, without the grace period. The text is stored, and compared with that of later deployments. */
     String definition();
 
-    /** Returns whether there is an end to wait for. */
+    /** Returns whether windows ever close; false for unlimited windows. */
     boolean close();
 
-    /** Returns how long a window must be kept after its start, in ms of stream time, so that no result depends on how long it is. */
+    /** Returns the retention, counted from the window start, beyond which a longer one changes no result. */
     long neededRetentionMs();
 
-    /** Returns the shortest retention that a program may ask for, in ms. */
+    /** Returns the shortest retention that the user may request. */
     long leastRetentionMs();
 
-    /** Returns from which moment after its start on a window takes no more records, beside the grace period, in ms. */
+    /** Returns the time from a window's start until it closes, excluding the grace period. */
     long openMs();
 
     /** Returns whether all windows have {@link #sizeMs()}. User-defined windows, such as calendar days, need not. */
@@ -59,19 +58,18 @@ public sealed interface Windowing permits FixedWindowing, SlidingWindowing {
         return Math.max(0, Math.max(0, timeMs) - sizeMs() + 1);
     }
 
-    /** Returns whether a window may start in a range of times, both ends inside. */
+    /** Returns whether a window may start in {@code [firstMs, lastMs]}. */
     boolean isAnyStartBetween(long firstMs, long lastMs);
 
-    /** Returns why a record cannot be in a window; null if it can. */
+    /** Returns the reason for dropping a record with a missing key or value; null if the record is valid. */
     @Nullable
     String refusalOf(Record<?, ?> record);
 
     /**
-     * Adds a record, which has a key, to its windows.
+     * Adds a record that passed {@link #refusalOf} to its windows.
      *
-     * @param record not refused
-     * @param rows the windows of all keys
-     * @param closeMs windows that end before it, or for fixed windows at it, take no more records
+     * @param closeMs stream time minus grace; windows that end before it are closed, as are fixed windows that end at
+     *     it
      */
     <K, V extends @Nullable Object, A> void add(Record<K, V> record, WindowRows<K, V, A> rows, long closeMs);
 }
