@@ -16,12 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the state of tasks that have left this instance, when they have been away for a time. Until then it makes them cheap to take back.
+ * Deletes the local state of tasks that have been unassigned for the cleanup delay. A task that returns sooner reuses
+ * its state.
  *
- * <p>Time counts from when this process has seen them away, not by dates on the disk: what an earlier run left is of use until the
- * group has decided who goes on with it.
+ * <p>The delay starts when this process sees the task unassigned. File times are ignored, because state from an earlier
+ * run stays useful until the first assignment.
  *
- * <p>Thread-safe: one lock, which is held while the state of one task is deleted. A task that comes back meanwhile waits for that.
+ * <p>Thread-safe. The lock is held while a task's state is deleted, so a returning task waits for the deletion.
  */
 public final class AbandonedState implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AbandonedState.class);
@@ -35,18 +36,13 @@ public final class AbandonedState implements AutoCloseable {
     private final Clock clock;
     private final Consumer<TaskId> onDeleted;
     private final CountDownLatch closing = new CountDownLatch(1);
-    /** When a task was first seen to be away. */
+    /** When each task was first seen unassigned. */
     private final Map<TaskId, Long> awaySinceNanos = new HashMap<>();
 
     private @Nullable Set<TaskId> here;
     private @Nullable LoopThread thread;
 
-    /**
-     * Makes it; nothing is deleted before it is started, and told which tasks are here.
-     *
-     * @param delay how long a task has to be away
-     * @param onDeleted told of each task whose state is gone
-     */
+    /** Creates a cleaner, which deletes nothing until both {@link #start} and {@link #tasksHere} are called. */
     public AbandonedState(StateDirectory directory, Duration delay, Clock clock, Consumer<TaskId> onDeleted) {
         this.directory = directory;
         this.delay = delay;
@@ -54,13 +50,13 @@ public final class AbandonedState implements AutoCloseable {
         this.onDeleted = onDeleted;
     }
 
-    /** From now on these tasks are run or followed here, and no others. To be called before they are opened. */
+    /** Sets the assigned active and standby tasks. Must be called before they are opened. */
     public synchronized void tasksHere(Set<TaskId> tasks) {
         here = Set.copyOf(tasks);
         awaySinceNanos.keySet().removeAll(tasks);
     }
 
-    /** Looks from now on, now and then, on a thread of its own. */
+    /** Starts the periodic cleanup thread. */
     public synchronized void start(String threadName) {
         thread = LoopThread.start(threadName, this::run);
     }
@@ -77,7 +73,7 @@ public final class AbandonedState implements AutoCloseable {
         }
     }
 
-    /** Deletes what is due. A failure costs disk space, and is tried again. */
+    /** Deletes expired state. A failure only costs disk space, so it is logged and retried later. */
     void look() {
         try {
             for (TaskId task : directory.tasks()) {
@@ -106,10 +102,10 @@ public final class AbandonedState implements AutoCloseable {
                     TimeUnit.NANOSECONDS.toMillis(awayNanos));
             onDeleted.accept(task);
         }
-        awaySinceNanos.remove(task); // if it is still being closed, time counts anew
+        awaySinceNanos.remove(task); // restarts the delay if the task is still closing
     }
 
-    /** Ends the looking, and waits until nothing is being deleted any more. */
+    /** Stops the thread, with a bounded wait for any deletion in progress. */
     @Override
     public void close() {
         closing.countDown();

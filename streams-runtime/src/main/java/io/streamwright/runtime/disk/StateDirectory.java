@@ -51,11 +51,11 @@ public record StateDirectory(Path path) {
     private static final int MAX_PLAUSIBLE_SUBTOPOLOGY = 999;
 
     /**
-     * Makes the directory if it is not there. Only this user may write to it, and nobody but this user's group read it, where the file
-     * system knows such rights. One that belongs to another user keeps the rights that it has. Finishes deletions that were cut short.
+     * Creates the directory if necessary and finishes interrupted deletions. On POSIX file systems, sets its
+     * permissions to {@code rwxr-x---} unless another user owns it.
      *
-     * @param groupMayWrite whether that group may write as well
-     * @throws StreamsException if it cannot be made
+     * @param groupMayWrite whether to add group write permission
+     * @throws StreamsException if the directory cannot be created
      */
     public void prepare(boolean groupMayWrite) {
         try {
@@ -192,8 +192,7 @@ public record StateDirectory(Path path) {
     }
 
     /**
-     * Deletes the state of tasks that nothing has written to for a time (KIP-1259): their changelogs may have forgotten meanwhile that rows
-     * were deleted.
+     * Deletes task state not modified within {@code age}, since its changelogs may have dropped tombstones (KIP-1259).
      *
      * @param nowMs milliseconds since the epoch
      */
@@ -233,10 +232,9 @@ public record StateDirectory(Path path) {
     }
 
     /**
-     * Deletes the state of a task.
+     * Deletes a task's state, or returns false if it is locked.
      *
-     * @return whether it is gone; false if somebody has it open
-     * @throws StreamsException if the file system refuses
+     * @throws StreamsException on an I/O error
      */
     boolean delete(TaskId task) {
         try {

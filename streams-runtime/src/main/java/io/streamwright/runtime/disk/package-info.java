@@ -1,7 +1,8 @@
 /**
- * The directory in which an application keeps the state of its tasks, and what is deleted there.
+ * The local state directory and its cleanup.
  *
- * <p>Run by the thread that starts or cleans up an application, and by a thread of its own. May use {@code store} and {@code lock}.
+ * <p>Runs on the cleanup thread and on the thread that starts or cleans up the application. May use {@code store} and
+ * {@code lock}.
  */
 @NullMarked
 package io.streamwright.runtime.disk;

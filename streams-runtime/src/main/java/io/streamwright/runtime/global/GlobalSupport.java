@@ -8,15 +8,10 @@ import io.streamwright.transaction.ErrorRules;
 import java.util.function.Consumer;
 
 /**
- * The application, as the reader of global topics sees it. Immutable.
+ * The settings and application services used by the global reader.
  *
- * @param applicationId the application
- * @param clock the time
- * @param errors how errors of the log are answered
- * @param pollMs how long the reader waits when there is nothing to do, in milliseconds
- * @param progress follows the restoring of the stores
- * @param supervisor decides about failures
- * @param status takes how the stores stand, after each step
+ * @param pollMs how long an idle reader waits for input
+ * @param status receives the global task's status after each step
  */
 public record GlobalSupport(
         String applicationId,

@@ -1,8 +1,8 @@
 /**
- * How global stores follow their topics.
+ * Keeps global stores up to date with their topics.
  *
- * <p>Run by one loop of its own. May use {@code runtime.reading}, {@code task}, {@code store}, {@code transaction} and {@code log}; knows
- * neither workers nor the application's life.
+ * <p>Runs on the global thread. May use {@code runtime.reading}, {@code task}, {@code store}, {@code transaction} and
+ * {@code log}, but not the workers or the application's life cycle.
  */
 @NullMarked
 package io.streamwright.runtime.global;

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This instance's side of its group: says what the workers have, and lets them have what the group decides.
+ * This instance's side of the rebalance protocol: reports its tasks and applies its assignments.
  *
- * <p>Thread-safe: rounds come on the membership's thread, the first part may come before there are workers.
+ * <p>Thread-safe. Callbacks run on the membership thread, and the first assignment may arrive before the workers exist.
  */
 public final class GroupSeat implements GroupParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSeat.class);
@@ -43,29 +43,25 @@ public final class GroupSeat implements GroupParticipant {
     private final Clock clock;
     private final CountDownLatch stopTold = new CountDownLatch(1);
     private String stop = "";
-    /** The last in which it was told what to run: whoever was refused is not at work, and says so. */
+    /** The generation of the last accepted assignment. A rejected instance must not appear to be running. */
     private int generation = NONE;
 
     private @Nullable TaskHolder holder;
     private @Nullable MemberPart waiting;
-    /** When the group is to decide anew though nothing else has changed. */
+    /** When to request a follow-up rebalance. */
     private OptionalLong nextRoundNanos = OptionalLong.empty();
-    /** Whether a followed task has caught up since the group was told of it last. */
+    /** Whether a standby has caught up since the last subscription was sent. */
     private boolean caughtUp;
-    // Volatile: set by the membership's thread while it asks, compared by any.
+    // The thread inside the exception handler, if any. Volatile: read by any thread.
     private volatile @Nullable Thread asking;
 
     /**
-     * Makes a seat whose workers come later.
+     * Creates a participant, whose workers are attached later by {@link #begin}.
      *
-     * @param applicationId for log lines
-     * @param description says of this instance what others have to know
-     * @param leader decides when this instance leads
-     * @param onPart prepares for an assignment before the workers get it; returns false to ask for another one, and throws a {@link
-     *     StreamsException} to end the application
-     * @param onRefusal asks the uncaught exception handler whether to continue; ends the application if not
-     * @param onEnd ends the application when all instances are to stop, or the membership has failed
-     * @param clock says when a round is due that was decided
+     * @param onPart prepares for an assignment before the workers get it; returns false to request another rebalance,
+     *     or throws a {@link StreamsException} to stop the application
+     * @param onRefusal asks the uncaught exception handler whether to continue, and stops the application if not
+     * @param onEnd stops the application after a group-wide shutdown request or a membership failure
      */
     public GroupSeat(
             String applicationId,
@@ -84,12 +80,12 @@ public final class GroupSeat implements GroupParticipant {
         this.clock = clock;
     }
 
-    /** From the next round on all instances know that they are to stop. */
+    /** Asks all instances to shut down at the next rebalance. */
     public synchronized void requestStop(String reason) {
         stop = reason;
     }
 
-    /** Waits until they know, if they are to; for a bounded time, as the group may be out of reach. */
+    /** Waits until any shutdown request has been distributed. The wait is bounded, as the group may be unreachable. */
     public void awaitStopTold(Duration timeout) {
         synchronized (this) {
             if (stop.isEmpty()) {
@@ -104,7 +100,7 @@ public final class GroupSeat implements GroupParticipant {
         }
     }
 
-    /** Takes the workers, which get what has been decided by now. */
+    /** Attaches the workers and applies any pending assignment. */
     public synchronized void begin(TaskHolder workers) {
         holder = workers;
         MemberPart part = waiting;
@@ -114,7 +110,7 @@ public final class GroupSeat implements GroupParticipant {
         }
     }
 
-    /** A task that this instance follows could be run here now: if that is what the group waits for, it need not wait longer. */
+    /** Makes a scheduled follow-up rebalance due now, because a standby is ready to become active. */
     public synchronized void standbyCaughtUp() {
         caughtUp = true;
     }
@@ -167,7 +163,7 @@ public final class GroupSeat implements GroupParticipant {
         if (!part.stop().isEmpty()) {
             stopTold.countDown();
             if (!stop.isEmpty()) {
-                return; // it was this one that asked, and it is stopping already
+                return; // this instance requested the shutdown and is already stopping
             }
             onEnd.accept(new StreamsException(
                     "an instance of application " + applicationId + " asked all of them to shut down: " + part.stop()));
@@ -210,7 +206,7 @@ public final class GroupSeat implements GroupParticipant {
                 "application " + applicationId + " cannot stay in its group: " + cause.getMessage(), cause));
     }
 
-    /** Reports a failure that no retry can fix, and ends the application whatever the handler answers. */
+    /** Reports a fatal failure to the handler, and stops the application regardless of its response. */
     public void end(RuntimeException failure) {
         if (askHandler(failure)) {
             onEnd.accept(failure);
@@ -226,7 +222,7 @@ public final class GroupSeat implements GroupParticipant {
         }
     }
 
-    /** Returns whether the calling thread is the membership's, asking what to do: it must not wait for what it holds up. */
+    /** Returns whether the calling thread is inside the exception handler, where it must not await shutdown. */
     public boolean isAskedByThisThread() {
         return Thread.currentThread() == asking;
     }
@@ -249,17 +245,14 @@ public final class GroupSeat implements GroupParticipant {
         }
     }
 
-    /** Says of this instance what others have to know. Thread-safe. */
+    /** Builds this instance's subscription data. Must be thread-safe. */
     @FunctionalInterface
     public interface Description {
 
         /**
-         * Makes it.
+         * Returns the current subscription data; see {@link MemberState} for its fields.
          *
-         * @param generation the last one in which it was told what to run; negative if there is none
-         * @param held the tasks that it has
-         * @param present the tasks whose state is not to be touched; it may be open, or about to be
-         * @param stop why all instances are to stop; empty if they are not
+         * @param present the tasks whose stores must not be inspected, because a worker may have them open
          */
         MemberState of(int generation, Set<TaskId> held, Set<TaskId> present, String stop);
     }

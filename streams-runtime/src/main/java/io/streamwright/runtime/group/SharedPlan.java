@@ -28,12 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the application's tasks in step with the topics and partitions on the log.
+ * Keeps the application's {@link AppPlan} in step with the topics and partitions on the log.
  *
- * <p>The plan changes only in a rebalance. The leader decides which topics match the source patterns, and every instance looks up
- * their partitions.
+ * <p>It changes only in a rebalance. The leader decides which topics match the source patterns, and every instance
+ * looks up their partitions.
  *
- * <p>Thread-safe: one rebalance at a time replaces the plan as a whole.
+ * <p>Thread-safe: one rebalance at a time replaces an immutable snapshot.
  */
 public final class SharedPlan {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPlan.class);

@@ -3,24 +3,22 @@ package io.streamwright.runtime.group;
 import io.streamwright.processor.TaskId;
 import java.util.Set;
 
-/** What this instance has of the application's tasks. Thread-safe. */
+/** Owns this instance's tasks on behalf of the group. Must be thread-safe. */
 public interface TaskHolder {
 
     /** Returns the tasks that no other instance may have yet. */
     Set<TaskId> held();
 
-    /** Returns the tasks whose state workers have open, or are to open; also those that the group has given to others meanwhile. */
+    /** Returns the tasks whose stores are open or about to open, including lost tasks that are still closing. */
     Set<TaskId> present();
 
     /**
-     * The group has decided what this instance does: tasks to run that are new are taken up, others committed, closed and let go.
+     * Applies an assignment: opens new tasks, and commits and closes revoked ones.
      *
-     * @param active ids of the tasks to run
-     * @param standby ids of the tasks to keep copies of
-     * @throws IllegalArgumentException if the program has no such task
+     * @throws IllegalArgumentException if the topology has no such task
      */
     void run(Set<TaskId> active, Set<TaskId> standby);
 
-    /** The group has gone on without this instance: all tasks are closed without being committed. */
+    /** Closes all tasks without committing, after this instance has dropped out of the group. */
     void drop();
 }

@@ -1,7 +1,7 @@
 /**
- * An instance as a member of its application's group: what it says of itself, and what it is told.
+ * An instance's participation in rebalances.
  *
- * <p>Run by the membership's thread. May use {@code assign} and {@code log}; knows no worker.
+ * <p>Runs on the membership thread. May use {@code assign} and {@code log}, but not the workers.
  */
 @NullMarked
 package io.streamwright.runtime.group;

@@ -2,10 +2,9 @@ package io.streamwright.runtime.query;
 
 import io.streamwright.errors.StreamsNotStartedException;
 
-/** Where an application stands in its life, as far as questions depend on it. Thread-safe. */
+/** The application's life cycle status, as needed by queries. Must be thread-safe. */
 public interface AppStanding {
 
-    /** Returns whether it was not started yet. */
     boolean hasNotStarted();
 
     /** Returns whether it is closing or closed. */
@@ -14,7 +13,7 @@ public interface AppStanding {
     /**
      * Throws if the application was not started.
      *
-     * @param what is asked for, for the message
+     * @param what names the queried resource in the message
      */
     default void requireStarted(String what) {
         if (hasNotStarted()) {

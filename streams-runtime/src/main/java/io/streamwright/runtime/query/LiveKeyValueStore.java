@@ -9,13 +9,10 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed content of one key-value store of one task, as of the last commit before each look.
+ * A view of one task's key-value store, in which each read sees the latest commit.
  *
- * <p>Thread-safe: holds nothing that changes.
- *
- * @param <K> the keys
- * @param <S> the values as they are stored
- * @param <V> the values as they are shown
+ * @param <S> the stored value type
+ * @param <V> the returned value type
  */
 final class LiveKeyValueStore<K, S, V> implements ReadOnlyKeyValueStore<K, V> {
     private final StoreHandle handle;

@@ -10,13 +10,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed content of one session store of one task, as of the last commit before each look.
+ * A view of one task's session store, in which each read sees the latest commit.
  *
- * <p>Thread-safe: holds nothing that changes.
- *
- * @param <K> the keys
- * @param <S> the values as they are stored
- * @param <V> the values as they are shown
+ * @param <S> the stored value type
+ * @param <V> the returned value type
  */
 final class LiveSessionStore<K, S, V> implements ReadOnlySessionStore<K, V> {
     private final StoreHandle handle;

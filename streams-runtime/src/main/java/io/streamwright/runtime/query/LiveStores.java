@@ -16,11 +16,7 @@ import io.streamwright.store.answer.ShownEntries;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The stores of a name on this instance, one for each partition, as they are at each look.
- *
- * <p>Thread-safe: holds nothing that changes.
- */
+/** Provides the local partitions of a store, resolving them again for each read. */
 final class LiveStores implements StateStoreProvider {
     private final StoreQueries queries;
     private final StoreQueryParameters<?> wanted;
@@ -31,7 +27,7 @@ final class LiveStores implements StateStoreProvider {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // The type accepted stores of this kind, so it is an interface of theirs.
+    @SuppressWarnings("unchecked") // The type accepted this store, so the view implements T.
     public <T> List<T> stores(String storeName, QueryableStoreType<T> type) {
         StateStore example = queries.example(storeName);
         return queries.views(storeName, wanted.partition(), wanted.staleStoresEnabled()).stream()
@@ -54,7 +50,7 @@ final class LiveStores implements StateStoreProvider {
                 + example.getClass().getSimpleName() + ", which can only be asked by StreamsApp.query");
     }
 
-    /** Returns what leaves out of a stored value that a kind of store does not show. */
+    /** Returns a conversion that strips the timestamps or headers that the requested store type omits. */
     private static ShownEntries.Showing<Object, Object> showing(QueryableStoreType<?> type) {
         if (type instanceof QueryableStoreTypes.KeyValueStoreType<?, ?>
                 || type instanceof QueryableStoreTypes.WindowStoreType<?, ?>

@@ -11,13 +11,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed content of one window store of one task, as of the last commit before each look.
+ * A view of one task's window store, in which each read sees the latest commit.
  *
- * <p>Thread-safe: holds nothing that changes.
- *
- * @param <K> the keys
- * @param <S> the values as they are stored
- * @param <V> the values as they are shown
+ * @param <S> the stored value type
+ * @param <V> the returned value type
  */
 final class LiveWindowStore<K, S, V> implements ReadOnlyWindowStore<K, V> {
     private final StoreHandle handle;

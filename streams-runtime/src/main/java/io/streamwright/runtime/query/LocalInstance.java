@@ -5,15 +5,7 @@ import io.streamwright.state.HostInfo;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * What an instance has. Immutable.
- *
- * @param hostInfo where it takes requests
- * @param stateStoreNames the stores of its tasks
- * @param topicPartitions what its tasks read
- * @param standbyStateStoreNames the stores of the tasks that it keeps copies of
- * @param standbyTopicPartitions what those tasks read
- */
+/** A snapshot of one instance's host, stores and input partitions. */
 record LocalInstance(
         HostInfo hostInfo,
         Set<String> stateStoreNames,

@@ -7,14 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * A task of this instance as it stood once. Immutable.
- *
- * @param taskId the task
- * @param topicPartitions what it reads
- * @param committedOffsets how far it has committed
- * @param endOffsets how far it could read
- */
+/** A snapshot of a local task's input partitions and offsets. */
 record LocalTask(
         TaskId taskId,
         Set<TopicPartition> topicPartitions,
@@ -27,7 +20,7 @@ record LocalTask(
         endOffsets = Map.copyOf(endOffsets);
     }
 
-    /** The worker does not say. */
+    /** Always empty, because workers do not report it. */
     @Override
     public Optional<Long> timeCurrentIdlingStarted() {
         return Optional.empty();

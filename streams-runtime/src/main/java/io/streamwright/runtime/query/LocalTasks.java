@@ -12,50 +12,44 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The tasks and the global stores of this instance, and what they show to others.
- *
- * <p>Thread-safe: the workers say which tasks they have opened, anybody asks.
- */
+/** The registry of this instance's tasks and global stores, for interactive queries. Thread-safe. */
 public final class LocalTasks {
     private final Map<TaskId, TaskView> views = new ConcurrentHashMap<>();
-    // Volatile: set once by the starting thread.
+    // Volatile: set at startup, and replaced when the input topics change.
     private volatile @Nullable List<PlannedTask> planned;
     // Volatile: replaced by the group's thread.
     private volatile @Nullable MemberPart part;
     private volatile @Nullable TaskView globals;
 
-    /** The application's tasks are known. */
+    /** Sets the tasks of the whole application. */
     public void planned(List<PlannedTask> tasks) {
         planned = tasks.stream().sorted(Comparator.comparing(PlannedTask::id)).toList();
     }
 
-    /** The group has decided which of them this instance runs. */
     public void assigned(MemberPart decided) {
         part = decided;
     }
 
-    /** A worker has opened a task; the view of an earlier opening is forgotten. */
+    /** Registers an opened task, replacing any earlier view of it. */
     public void opened(TaskView view) {
         views.put(view.task(), view);
     }
 
-    /** The global stores are open. */
     public void opened(GlobalTask stores) {
         globals = stores.view();
     }
 
-    /** Returns what the global stores show; empty if they are not open. */
+    /** Returns the view of the global stores; empty if they are not open. */
     Optional<TaskView> globals() {
         return Optional.ofNullable(globals).filter(view -> !view.isClosed());
     }
 
-    /** Returns all tasks of the application, by id; empty if it is not known yet who runs which. */
+    /** Returns all tasks of the application in id order; empty before the first assignment. */
     Optional<List<PlannedTask>> planned() {
         return part == null ? Optional.empty() : Optional.ofNullable(planned);
     }
 
-    /** Returns the tasks that this instance runs, by id; empty if they are not known yet. */
+    /** Returns the local active tasks in id order; empty before the first assignment. */
     Optional<List<PlannedTask>> own() {
         MemberPart decided = part;
         return decided == null
@@ -66,7 +60,7 @@ public final class LocalTasks {
                                 .toList());
     }
 
-    /** Returns the tasks that this instance keeps open copies of, by id; empty if they are not known yet. */
+    /** Returns the open local standby tasks in id order; empty before the first assignment. */
     Optional<List<PlannedTask>> copies() {
         MemberPart decided = part;
         return decided == null
@@ -78,7 +72,7 @@ public final class LocalTasks {
                                 .toList());
     }
 
-    /** Returns whether this instance keeps a copy of a task and does not run it. */
+    /** Returns whether the task is assigned here only as a standby. */
     boolean isCopy(TaskId task) {
         MemberPart decided = part;
         return decided != null
@@ -86,12 +80,12 @@ public final class LocalTasks {
                 && !decided.active().contains(task);
     }
 
-    /** Returns what the group has decided last; empty if it has not yet. */
+    /** Returns the latest assignment, if any. */
     Optional<MemberPart> part() {
         return Optional.ofNullable(part);
     }
 
-    /** Returns what an open task shows; empty if it is not open. */
+    /** Returns a task's view; empty if the task is not open. */
     Optional<TaskView> view(TaskId task) {
         return Optional.ofNullable(views.get(task)).filter(view -> !view.isClosed());
     }

@@ -6,13 +6,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A worker of this instance as it stood once. Immutable.
+ * A snapshot of a local thread and its tasks.
  *
- * @param applicationId starts the transactional ids
- * @param threadName its name
- * @param threadState what it was doing
- * @param activeTasks its tasks
- * @param standbyTasks the tasks that it keeps copies of
+ * @param applicationId the prefix of the transactional ids
  */
 record LocalWorker(
         String applicationId,

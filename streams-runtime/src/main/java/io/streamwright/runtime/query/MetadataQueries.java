@@ -32,15 +32,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Serializer;
 
-/**
- * Says who has what, and how far it is.
- *
- * <p>Who has what is as the group has decided last.
- *
- * <p>Thread-safe: holds nothing that changes.
- */
+/** Serves instance, key, thread and lag metadata from the latest assignment. */
 public final class MetadataQueries {
-    /** Of a key of a global store, as in Kafka Streams. */
+    /** The partition reported for keys of a global store, as in Kafka Streams. */
     private static final int NO_PARTITION = -1;
 
     private final StoreQueries stores;
@@ -49,15 +43,6 @@ public final class MetadataQueries {
     private final String applicationId;
     private final HostInfo host;
 
-    /**
-     * Makes them for an application.
-     *
-     * @param stores knows the program's stores
-     * @param tasks its tasks
-     * @param standing where it stands
-     * @param applicationId its id
-     * @param host where this instance takes requests
-     */
     public MetadataQueries(
             StoreQueries stores, LocalTasks tasks, AppStanding standing, String applicationId, HostInfo host) {
         this.stores = stores;
@@ -67,7 +52,7 @@ public final class MetadataQueries {
         this.host = host;
     }
 
-    /** Answers {@code StreamsApp.metadataForAllStreamsClients}. */
+    /** Implements {@code StreamsApp.metadataForAllStreamsClients}. */
     public Collection<StreamsMetadata> allInstances() {
         requireRunning();
         return tasks.part().map(this::instances).orElse(List.of());
@@ -88,7 +73,7 @@ public final class MetadataQueries {
         return Objects.requireNonNull(HostInfo.buildFromEndpoint(address), "an instance without an address");
     }
 
-    /** Answers {@code StreamsApp.streamsMetadataForStore}. */
+    /** Implements {@code StreamsApp.streamsMetadataForStore}. */
     public Collection<StreamsMetadata> instancesWith(String store) {
         return allInstances().stream()
                 .filter(instance -> stores.isGlobal(store)
@@ -119,7 +104,7 @@ public final class MetadataQueries {
                 .toList();
     }
 
-    /** Answers {@code StreamsApp.queryMetadataForKey}. */
+    /** Implements {@code StreamsApp.queryMetadataForKey}. */
     public <K> KeyQueryMetadata ofKey(String store, K key, Headers headers, Serializer<K> keySerializer) {
         Objects.requireNonNull(keySerializer, "keySerializer cannot be null");
         return ofKey(store, key, asked -> {
@@ -130,7 +115,7 @@ public final class MetadataQueries {
         });
     }
 
-    /** Answers {@code StreamsApp.queryMetadataForKey}. */
+    /** Implements {@code StreamsApp.queryMetadataForKey}. */
     public <K> KeyQueryMetadata ofKey(
             String store, K key, Headers headers, StreamPartitioner<? super K, ?> partitioner) {
         Objects.requireNonNull(partitioner, "partitioner cannot be null");
@@ -204,11 +189,7 @@ public final class MetadataQueries {
                 .orElseThrow(() -> new IllegalStateException("no task reads anything for store " + store));
     }
 
-    /**
-     * Answers {@code StreamsApp.allLocalStorePartitionLags}.
-     *
-     * @param topics says where changelogs end
-     */
+    /** Implements {@code StreamsApp.allLocalStorePartitionLags}. */
     public Map<String, Map<Integer, LagInfo>> lags(LogTopics topics) {
         Map<String, Map<Integer, LagInfo>> lags = new TreeMap<>();
         List<PlannedTask> all = Stream.concat(
@@ -242,7 +223,7 @@ public final class MetadataQueries {
                         topic.resolve(applicationId), task.id().partition()));
     }
 
-    /** A store at work is at the end, one that is restored knows where it is, and one that is not open has nothing to show. */
+    /** A running store has no lag, a restoring store reports its position, and an unopened store is at offset 0. */
     private static LagInfo lag(Optional<TaskView> view, String store, long end) {
         if (view.isEmpty()) {
             return new LagInfo(0, end);
@@ -251,12 +232,7 @@ public final class MetadataQueries {
         return missing == null ? new LagInfo(end, end) : new LagInfo(missing.position(), missing.endOffset());
     }
 
-    /**
-     * Answers {@code StreamsApp.metadataForLocalThreads}.
-     *
-     * @param workers the workers
-     * @param topics says where inputs end
-     */
+    /** Implements {@code StreamsApp.metadataForLocalThreads}. */
     public Set<ThreadMetadata> workers(List<WorkerTasks> workers, LogTopics topics) {
         Set<TopicPartition> inputs = workers.stream()
                 .flatMap(worker -> worker.tasks().stream())
@@ -268,11 +244,7 @@ public final class MetadataQueries {
         return all;
     }
 
-    /**
-     * Returns the loop that keeps copies of other instances' tasks; empty if there are none.
-     *
-     * @param name the loop's
-     */
+    /** Returns the metadata of the standby thread; empty if there are no standby tasks. */
     public Optional<ThreadMetadata> copier(String name) {
         Set<TaskMetadata> copies = new HashSet<>();
         tasks.copies().orElse(List.of()).stream()
@@ -310,6 +282,5 @@ public final class MetadataQueries {
         }
     }
 
-    /** A topic and how many partitions it has. Immutable. */
     private record Input(String topic, int partitions) {}
 }

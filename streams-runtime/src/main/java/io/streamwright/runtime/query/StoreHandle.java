@@ -5,15 +5,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One store of one task, to be asked. Immutable.
+ * A handle for querying one store of one task.
  *
- * @param view what the task shows
- * @param store the store's name
- * @param stale whether it may answer while it is being restored
+ * @param stale whether reads are allowed during restoration
  */
 record StoreHandle(TaskView view, String store, boolean stale) {
 
-    /** Asks the store, as of one commit. */
+    /** Runs a query against a single commit of the store. */
     @SuppressWarnings("unchecked") // The caller knows the store's kind.
     <S, R extends @Nullable Object> R ask(Function<S, R> question) {
         return view.<R>ask(store, stale, asked -> question.apply((S) asked)).value();

@@ -29,26 +29,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.IsolationLevel;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the stores that a question is about, or says why there is no answer.
- *
- * <p>Thread-safe: what it finds out once stays true.
- */
+/** Routes interactive queries to local stores. Thread-safe. */
 public final class StoreQueries {
     private final Blueprint program;
     private final LocalTasks tasks;
     private final AppStanding standing;
     private final String owner;
-    /** A store of each name that is not open: it shows of what kind they are. */
+    /** An unopened instance of each store, used to check its type. */
     private final Map<String, StateStore> examples = new ConcurrentHashMap<>();
 
     /**
-     * Makes them for an application.
+     * Creates the router.
      *
-     * @param program what it runs
-     * @param tasks its tasks
-     * @param standing where it stands
-     * @param owner how others reach this instance, for messages
+     * @param owner describes this instance in messages
      */
     public StoreQueries(Blueprint program, LocalTasks tasks, AppStanding standing, String owner) {
         this.program = program;
@@ -57,7 +50,7 @@ public final class StoreQueries {
         this.owner = owner;
     }
 
-    /** Answers {@code StreamsApp.store}. */
+    /** Implements {@code StreamsApp.store}. */
     public <T> T store(StoreQueryParameters<T> wanted) {
         requireRunning(wanted.storeName());
         StateStore example = example(wanted.storeName());
@@ -74,9 +67,9 @@ public final class StoreQueries {
     }
 
     /**
-     * Answers {@code StreamsApp.query}.
+     * Implements {@code StreamsApp.query}.
      *
-     * @throws StreamsRebalancingException if all partitions are asked and it is not known yet which there are
+     * @throws StreamsRebalancingException if all partitions are requested before they are known
      */
     public <R> StateQueryResult<R> query(StateQueryRequest<R> request) {
         String store = request.getStoreName();
@@ -155,12 +148,12 @@ public final class StoreQueries {
         }
     }
 
-    /** Returns a store of that name that is not open. */
+    /** Returns an unopened instance of the store, for type checks. */
     StateStore example(String store) {
         return examples.computeIfAbsent(store, any -> required(store).builder().build());
     }
 
-    /** Returns a store of the program. */
+    /** Returns the store's definition, or throws if the topology has none. */
     StoreNode required(String store) {
         StoreNode node = program.stores().get(store);
         if (node == null) {
@@ -189,12 +182,12 @@ public final class StoreQueries {
     }
 
     /**
-     * Returns the tasks of this instance that have a store, by partition.
+     * Returns the local tasks that host a store, in partition order.
      *
-     * @param partition null: all
-     * @param copies whether copies of tasks that run elsewhere count
-     * @throws StreamsRebalancingException if that is not known yet
-     * @throws InvalidStateStorePartitionException if there is no such partition, or another instance has it
+     * @param partition null for all partitions
+     * @param copies whether to include standby tasks
+     * @throws StreamsRebalancingException before the first assignment
+     * @throws InvalidStateStorePartitionException if the partition does not exist or is on another instance
      */
     private List<PlannedTask> localTasksOf(String store, @Nullable Integer partition, boolean copies) {
         List<PlannedTask> all = new ArrayList<>(having(store, tasks.own()));
@@ -234,9 +227,9 @@ public final class StoreQueries {
     }
 
     /**
-     * Returns what a task shows.
+     * Returns a task's view.
      *
-     * @throws StreamsRebalancingException if it is not open
+     * @throws StreamsRebalancingException if the task is not open
      */
     TaskView open(PlannedTask task, String store) {
         return tasks.view(task.id()).orElseThrow(() -> {
@@ -250,15 +243,14 @@ public final class StoreQueries {
                 + " is not open, as the task is moving to a worker: ask again. " + standing.describe());
     }
 
-    /** Returns whether every instance has all of a store, whatever the partition. */
     boolean isGlobal(String store) {
         return program.globals().stream().anyMatch(part -> part.stores().contains(store));
     }
 
     /**
-     * Returns what the tasks show that have a store, by partition; of a global store, the one view that there is.
+     * Returns the views of the local tasks that host a store, in partition order, or the one view of a global store.
      *
-     * @param copies whether copies of tasks that run elsewhere count
+     * @param copies whether to include standby tasks
      */
     List<TaskView> views(String store, @Nullable Integer partition, boolean copies) {
         requireRunning(store);

@@ -1,8 +1,8 @@
 /**
- * Questions to a running application: what its stores hold, and who has them.
+ * Interactive queries for store contents and metadata.
  *
- * <p>Answered on the asking thread, from what the tasks show to others; the workers are not waited for. May use {@code assign}, {@code
- * store}, {@code log} and the public packages; does not know the workers.
+ * <p>Queries read task views on the calling thread, without waiting for workers. May use {@code assign}, {@code store},
+ * {@code log} and the public packages, but not the workers.
  */
 @NullMarked
 package io.streamwright.runtime.query;

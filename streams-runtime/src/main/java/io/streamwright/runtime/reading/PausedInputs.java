@@ -8,9 +8,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Which partitions of a worker's reader are paused: those whose tasks have enough, or are not ready.
- *
- * <p>Owner: the worker.
+ * Tracks the partitions that are paused because their task is not ready or its buffer is full. Confined to the worker.
  */
 public final class PausedInputs {
     private final LogReader reader;
@@ -22,7 +20,7 @@ public final class PausedInputs {
         this.reader = reader;
     }
 
-    /** Stops all of these at once. */
+    /** Pauses the partitions immediately. */
     public void pauseAll(Set<TopicPartition> partitions) {
         partitions.forEach(partition -> want(partition, false));
         apply();
@@ -37,7 +35,7 @@ public final class PausedInputs {
         }
     }
 
-    /** Partitions that are read no longer. */
+    /** Stops tracking partitions that are no longer assigned. */
     public void forget(Set<TopicPartition> partitions) {
         paused.removeAll(partitions);
         toPause.removeAll(partitions);

@@ -7,10 +7,8 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Decides whether a worker whose read failed reads again. Nothing is lost by that, so it does, unless the error cannot heal or has not
- * for too long.
- *
- * <p>Owner: the worker.
+ * Decides whether to retry a failed poll. A retry loses no data, so only fatal or persistent errors are escalated.
+ * Confined to the polling thread.
  */
 public final class ReadFailures {
     private static final int MOST_UNKNOWN_ERRORS = 10;
@@ -24,7 +22,7 @@ public final class ReadFailures {
         this.rules = rules;
     }
 
-    /** A read succeeded. */
+    /** Resets the retry limits after a successful poll. */
     public void succeeded() {
         sinceMs = NEVER;
         inARow = 0;

@@ -5,13 +5,7 @@ import io.streamwright.task.input.TaskInput;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * The worker's reader, as its tasks see it.
- *
- * <p>Owner: the worker.
- *
- * @param reader the reader
- */
+/** Gives tasks access to their worker's reader, on the worker's thread. */
 public record WorkerInput(LogReader reader) implements TaskInput {
     @Override
     public void seek(TopicPartition partition, long offset) {

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this instance has of the state of tasks that it does not run: what it follows, and what lies on its disk.
+ * Tracks the changelog positions of standby tasks and of unassigned state on disk.
  *
- * <p>Thread-safe: the membership's thread asks, the loop that follows tells.
+ * <p>Thread-safe: updated by the standby thread and read by the membership thread.
  */
 public final class LocalState {
     private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
@@ -25,15 +25,14 @@ public final class LocalState {
     private final Supplier<Set<TaskId>> logged;
     private final ToLongFunction<TaskId> onDisk;
     private final Map<TaskId, Long> followed = new ConcurrentHashMap<>();
-    /** What was found on the disk; good until the task is run or followed. */
+    /** Cached position sums of state on disk, valid until the task is opened. */
     private final Map<TaskId, Long> resting = new ConcurrentHashMap<>();
 
     /**
-     * Makes it for an instance.
+     * Creates a tracker for a state directory.
      *
-     * @param directory holds a directory for each task
-     * @param logged returns the tasks whose state can be restored from changelogs
-     * @param onDisk opens the stores of a task, and returns the next offsets that they miss, added up
+     * @param logged supplies the tasks that have changelogs
+     * @param onDisk opens a task's stores and returns the sum of their changelog positions
      */
     public LocalState(Path directory, Supplier<Set<TaskId>> logged, ToLongFunction<TaskId> onDisk) {
         this.directory = directory;
@@ -41,32 +40,32 @@ public final class LocalState {
         this.onDisk = onDisk;
     }
 
-    /** Returns whether a task has stores that can be followed. */
+    /** Returns whether the task has a changelog. */
     boolean isLogged(TaskId task) {
         return logged.get().contains(task);
     }
 
-    /** A task that is followed has got to these positions, added up. */
+    /** Records the sum of a standby task's changelog positions. */
     void reached(TaskId task, long positions) {
         resting.remove(task);
         followed.put(task, positions);
     }
 
-    /** A task is not followed any more; what it has lies on the disk. */
+    /** Stops tracking a closed standby task, whose state remains on disk. */
     void ended(TaskId task) {
         followed.remove(task);
     }
 
-    /** What a task had on the disk is gone, or will be another: a worker is to open it. */
+    /** Invalidates the cached position of a task whose state was deleted or is about to be opened. */
     public void changed(TaskId task) {
         resting.remove(task);
     }
 
     /**
-     * Returns of each task that has state here the next offsets that it misses, added up. Opens stores that nobody has looked at yet, which
-     * takes a moment for each.
+     * Returns the sum of the changelog positions of each task with local state. May be slow, because it opens the
+     * stores whose positions are not cached.
      *
-     * @param present tasks that workers have open or are to open, which are left out: their stores have one owner
+     * @param present the tasks to skip, because workers own their stores
      */
     public Map<TaskId, Long> positions(Set<TaskId> present) {
         Map<TaskId, Long> positions = new TreeMap<>();

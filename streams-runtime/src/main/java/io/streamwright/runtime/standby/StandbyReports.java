@@ -10,18 +10,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Passes what standbys do on to the log and to the program's listener (KIP-988).
- *
- * <p>Thread-safe.
- */
+/** Logs standby progress and forwards it to the user's listener (KIP-988). Thread-safe. */
 public final class StandbyReports {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyReports.class);
 
     // Volatile: set before the application starts.
     private volatile @Nullable StandbyUpdateListener listener;
 
-    /** Sets who is told. */
     public void listener(StandbyUpdateListener newListener) {
         listener = newListener;
     }
@@ -46,11 +41,10 @@ public final class StandbyReports {
     }
 
     /**
-     * What was put into a store. Immutable.
+     * A batch of changelog records applied to a standby store.
      *
-     * @param lastOffset of the last record; for a store that ended, of the last one that it has
-     * @param records how many there were
-     * @param endOffset where the changelog ended
+     * @param lastOffset the last offset applied to the store
+     * @param endOffset the changelog's end offset at that time
      */
     record Batch(long lastOffset, long records, long endOffset) {}
 }

@@ -10,15 +10,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The application, as the loop that follows changelogs sees it. Immutable.
+ * The settings and application services used by the standby loop.
  *
- * @param settings how it works
- * @param opener opens the stores of a task
- * @param localState told how far they are
- * @param reports follows the following
- * @param onOpen takes what a task shows, for queries
- * @param onCaughtUp called when a task that lacked too much to be run here lacks it no longer
- * @param supervisor decides about failures, and learns of the end of the loop
+ * @param onOpen registers an opened task's view for queries
+ * @param onCaughtUp called when a task's lag falls to {@code acceptable.recovery.lag} or below
  */
 public record StandbySupport(
         Settings settings,
@@ -30,13 +25,11 @@ public record StandbySupport(
         RunLoop.Supervisor supervisor) {
 
     /**
-     * How the loop works. Immutable.
+     * The settings of the standby loop.
      *
-     * @param applicationId whose committed offsets count on source topics
-     * @param pollMs how long it waits when there is nothing to do, in milliseconds
-     * @param acceptableLag how many records a task may lack where it is run
-     * @param errors how errors of the log are answered
-     * @param clock the time
+     * @param applicationId the group whose committed offsets limit reading from source topics
+     * @param pollMs how long the idle loop waits for input
+     * @param acceptableLag the maximum lag, in records, at which a standby counts as caught up
      */
     public record Settings(String applicationId, long pollMs, long acceptableLag, ErrorRules errors, Clock clock) {}
 }

@@ -7,11 +7,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The copies that this instance keeps of other instances' tasks. Their loop begins with the first of them.
- *
- * <p>Thread-safe.
- */
+/** This instance's standby tasks. Their thread starts when the first one is assigned. Thread-safe. */
 public final class Standbys {
     private final String name;
     private final LogClient log;
@@ -21,12 +17,9 @@ public final class Standbys {
     private boolean closed;
 
     /**
-     * Makes it without a loop.
+     * Creates an empty set of standbys.
      *
-     * @param name that of its thread
-     * @param log where the changelogs are
-     * @param support the application around it
-     * @param joins told the loop's name before it begins; returns false if the application is ending
+     * @param joins registers the thread by name before it starts; returns false if the application is shutting down
      */
     public Standbys(String name, LogClient log, StandbySupport support, Predicate<String> joins) {
         this.name = name;
@@ -40,10 +33,7 @@ public final class Standbys {
         return name;
     }
 
-    /**
-     * From now on these tasks are followed, and no others. One that is still open elsewhere in this process is taken up when it is
-     * closed.
-     */
+    /** Replaces the assigned standby tasks. One that is still open on a worker starts after it has closed there. */
     public synchronized void follow(Set<TaskId> tasks) {
         StandbyLoop running = loop;
         if (running == null) {
@@ -67,9 +57,9 @@ public final class Standbys {
     }
 
     /**
-     * A task is to be run here, and is followed no longer.
+     * Closes the standby, if any, of a task that becomes active here.
      *
-     * @param then called when its stores are closed, if they were open; by this thread or the loop's
+     * @param then called once its stores are closed, on the calling thread or the standby thread
      */
     public void release(TaskId task, Runnable then) {
         StandbyLoop running;
@@ -83,7 +73,7 @@ public final class Standbys {
         }
     }
 
-    /** Makes the loop close what it has and end, if there is one. */
+    /** Asks the standby thread, if started, to close its tasks and stop. */
     public synchronized void requestClose() {
         closed = true;
         if (loop != null) {

@@ -1,8 +1,8 @@
 /**
- * How copies of other instances' tasks follow their changelogs, and what this instance has of tasks that it does not run.
+ * Updates standby tasks from their changelogs, and tracks the local state of inactive tasks.
  *
- * <p>Run by one loop of its own, which begins when there is something to follow. May use {@code runtime.reading}, {@code task}, {@code
- * store}, {@code transaction} and {@code log}; knows neither workers nor the application's life.
+ * <p>Runs on the standby thread, which starts on demand. May use {@code runtime.reading}, {@code task}, {@code store},
+ * {@code transaction} and {@code log}, but not the workers or the application's life cycle.
  */
 @NullMarked
 package io.streamwright.runtime.standby;

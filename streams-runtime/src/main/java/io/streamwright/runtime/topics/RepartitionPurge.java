@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the log drop what tasks have consumed of the application's repartition topics, now and then: nobody else reads them.
+ * Periodically deletes consumed records from repartition topics, which have no other readers.
  *
- * <p>Owner: the worker. The calls are made by others, as the log may take long to answer: what they touch is concurrent.
+ * <p>Confined to the worker, except that the slow delete requests run on an executor and touch only concurrent state.
  */
 public final class RepartitionPurge {
     private static final Logger LOG = LoggerFactory.getLogger(RepartitionPurge.class);
@@ -26,19 +26,17 @@ public final class RepartitionPurge {
     private final Set<String> repartitionTopics;
     private final long intervalMs;
     private final Map<TaskId, Long> purgedAtMs = new HashMap<>();
-    /** Tasks behind which a purge is under way: concurrent, as that ends where the call is made. */
+    /** Tasks with a purge in flight. The executor removes them. */
     private final Set<TaskId> underWay = ConcurrentHashMap.newKeySet();
-    // Volatile: written where calls are made; two that fail at once may both be logged.
-    /** Whether the last purge failed: it may be for want of a right, and then all do. */
+    // Volatile: written by executor threads. Two concurrent failures may both be logged.
+    /** Whether the last purge failed. Suppresses repeated warnings, for example about a missing ACL. */
     private volatile boolean failing;
 
     /**
-     * Lets nothing be dropped yet.
+     * Creates a purger.
      *
-     * @param topics the log's topics
-     * @param calls makes calls that wait for the log
-     * @param repartitionTopics names of the application's repartition topics
-     * @param intervalMs time between two purges behind one task, in milliseconds
+     * @param calls runs the blocking delete requests
+     * @param intervalMs the minimum time between purges for one task
      */
     public RepartitionPurge(LogTopics topics, Executor calls, Set<String> repartitionTopics, long intervalMs) {
         this.topics = topics;
@@ -47,11 +45,7 @@ public final class RepartitionPurge {
         this.intervalMs = intervalMs;
     }
 
-    /**
-     * Has what is behind a task dropped, if it is time to and the last time is over.
-     *
-     * @param committed returns the offsets before which everything is committed, by input partition
-     */
+    /** Starts a purge up to the task's committed offsets, if one is due and none is in flight. */
     public void note(TaskId task, Supplier<Map<TopicPartition, Long>> committed, long nowMs) {
         if (nowMs - purgedAtMs.computeIfAbsent(task, first -> nowMs) < intervalMs || underWay.contains(task)) {
             return;

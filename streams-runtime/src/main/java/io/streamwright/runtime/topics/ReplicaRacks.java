@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says in which racks the replicas of partitions are (KIP-925). Immutable. */
+/** A snapshot of the racks of each partition's replicas (KIP-925). */
 public final class ReplicaRacks implements Function<TopicPartition, Optional<Set<String>>> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRacks.class);
 
@@ -21,7 +21,7 @@ public final class ReplicaRacks implements Function<TopicPartition, Optional<Set
         this.known = Map.copyOf(known);
     }
 
-    /** Looks partitions up; if the log does not tell, no racks are known, and tasks are placed without them. */
+    /** Looks up the racks. If that fails, the snapshot is empty and tasks are assigned without rack awareness. */
     public static ReplicaRacks of(LogTopics topics, Collection<TopicPartition> partitions) {
         try {
             return new ReplicaRacks(topics.racks(partitions));

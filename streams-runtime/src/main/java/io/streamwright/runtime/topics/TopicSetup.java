@@ -47,11 +47,7 @@ public final class TopicSetup implements TopicCatalog {
         return count == null ? OptionalInt.empty() : OptionalInt.of(count);
     }
 
-    /**
-     * Creates what is missing of the application's internal topics.
-     *
-     * @param internalTopics all of them
-     */
+    /** Creates the missing internal topics. The list must also include those that exist. */
     public void createMissing(List<TopicSpec> internalTopics) {
 
         for (TopicSpec topic : internalTopics) {

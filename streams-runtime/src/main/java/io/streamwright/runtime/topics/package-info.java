@@ -1,7 +1,7 @@
 /**
- * What an application does about topics: it finds and creates them when it starts, and empties repartition topics behind itself.
+ * Looks up, creates and watches an application's topics, and purges its repartition topics.
  *
- * <p>Run by the starting thread and by the workers. May use {@code assign} and {@code log}.
+ * <p>Runs on the starting thread, the workers and the topic watcher's thread. May use {@code assign} and {@code log}.
  */
 @NullMarked
 package io.streamwright.runtime.topics;
