@@ -13,15 +13,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a reset changes, or has changed. Immutable.
+ * The changes that an application reset would make, or has made.
  *
- * @param applicationId the application
- * @param offsets the new committed offsets of its input
- * @param deletedTopics internal topics that are deleted
- * @param emptiedTopics internal topics whose records are deleted, on a log that cannot delete topics
- * @param state directory of local state that is deleted; empty if there is none on this machine
- * @param keptOffsets committed input offsets that stay, so that the records before them are not processed again
- * @param notes what else stays, one sentence each
+ * @param offsets the new committed input offsets
+ * @param deletedTopics the internal topics to delete
+ * @param emptiedTopics the internal topics to truncate, on a log that cannot delete topics
+ * @param state the local state directory to delete; empty if there is none on this machine
+ * @param keptOffsets the committed input offsets left unchanged; records before them are not reprocessed
+ * @param notes one sentence for each other resource that is kept
  */
 public record ResetPlan(
         String applicationId,

@@ -4,26 +4,26 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Where an application reads on after a reset. Immutable.
+ * The position from which an application reads its input after a reset.
  *
- * @param kind what the number means
- * @param number an offset, a number of offsets, a time in milliseconds since the epoch or an age in milliseconds; 0 where it means nothing
+ * @param kind how to interpret {@code number}
+ * @param number an offset, an offset shift, a timestamp in epoch milliseconds or an age in milliseconds; 0 if unused
  */
 public record StartingPoint(Kind kind, long number) {
 
-    /** What a starting point counts from. */
+    /** The ways to specify a starting point. */
     public enum Kind {
-        /** The first record that the log still has. */
+        /** The earliest retained record. */
         EARLIEST,
-        /** Behind the last record. */
+        /** The end of the partition. */
         LATEST,
         /** An offset, the same in each partition. */
         OFFSET,
-        /** The first record of this time, or later. */
+        /** The first record at or after a timestamp. */
         TIME,
-        /** The first record that is not older than so many milliseconds. */
+        /** The first record no older than a given age. */
         AGE,
-        /** So many offsets behind the committed ones, or before them if the number is negative. */
+        /** The committed offset plus a shift, which may be negative. */
         SHIFT
     }
 
@@ -34,32 +34,35 @@ public record StartingPoint(Kind kind, long number) {
         }
     }
 
-    /** Returns the first record that the log still has. */
+    /** Starts at the earliest retained record of each partition. */
     public static StartingPoint earliest() {
         return new StartingPoint(Kind.EARLIEST, 0);
     }
 
-    /** Returns the end: what is there is never read. */
+    /** Starts at the end of each partition, skipping all existing records. */
     public static StartingPoint latest() {
         return new StartingPoint(Kind.LATEST, 0);
     }
 
-    /** Returns an offset, the same in each partition. */
+    /** Starts at the same offset in each partition, clamped to the available range. */
     public static StartingPoint offset(long offset) {
         return new StartingPoint(Kind.OFFSET, offset);
     }
 
-    /** Returns the first record with this timestamp, or a later one. */
+    /** Starts at the first record whose timestamp is at or after {@code time}. */
     public static StartingPoint time(Instant time) {
         return new StartingPoint(Kind.TIME, time.toEpochMilli());
     }
 
-    /** Returns the first record that is not older. */
+    /** Starts at the first record that is no older than {@code age} at the time of the reset. */
     public static StartingPoint ago(Duration age) {
         return new StartingPoint(Kind.AGE, age.toMillis());
     }
 
-    /** Returns so many offsets behind what is committed; before it, if the number is negative. */
+    /**
+     * Shifts each committed offset forward, or backward if {@code offsets} is negative. A partition without a committed
+     * offset starts at its earliest record.
+     */
     public static StartingPoint shiftedBy(long offsets) {
         return new StartingPoint(Kind.SHIFT, offsets);
     }

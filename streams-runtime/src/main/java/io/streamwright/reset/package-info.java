@@ -1,7 +1,7 @@
 /**
- * Lets an application that is stopped begin anew: its committed offsets, its internal topics and its state on this machine.
+ * Resets a stopped application's committed offsets, internal topics and local state.
  *
- * <p>Runs on the caller's thread. Uses the log and the settings, and nothing of the engine but where it keeps state.
+ * <p>Runs on the caller's thread. Uses the log, the configuration, the state directory and the deployment record.
  */
 @NullMarked
 package io.streamwright.reset;
