@@ -22,13 +22,9 @@ import org.apache.kafka.common.metrics.stats.Max;
 import org.apache.kafka.common.metrics.stats.Rate;
 import org.apache.kafka.common.metrics.stats.WindowedCount;
 
-/**
- * The metrics of one application.
- *
- * <p>Thread-safe: the registry inside is.
- */
+/** The metrics registry of an application instance. Thread-safe. */
 public final class AppMetrics implements StreamsMetrics, AutoCloseable {
-    /** Reporters put it before the names; the same as in Kafka Streams, so that dashboards keep working. */
+    /** The prefix that reporters add to names. Matches Kafka Streams, so that dashboards keep working. */
     private static final String NAMESPACE = "kafka.streams";
 
     private static final String CLIENT_GROUP = "stream-metrics";
@@ -37,11 +33,10 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
     private final Metrics registry;
 
     /**
-     * Makes the metrics of an application.
+     * Creates a registry.
      *
-     * @param clientId tags what concerns the application as a whole
-     * @param config how rates and averages are taken
-     * @param reporters configured; told of every metric, and closed with it
+     * @param clientId the {@code client-id} tag of instance-level metrics
+     * @param reporters must be configured; closed with the registry
      */
     public AppMetrics(String clientId, MetricConfig config, List<MetricsReporter> reporters) {
         this.clientId = clientId;
@@ -52,13 +47,13 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
         }
     }
 
-    /** Adds a number or text that concerns the application as a whole; it is read whenever somebody looks. */
+    /** Adds an instance-level gauge, which calls the supplier on each read. */
     public <T> void addClientGauge(String name, String description, Supplier<T> value) {
         Gauge<T> gauge = (config, now) -> value.get();
         registry.addMetric(registry.metricName(name, CLIENT_GROUP, description, Map.of("client-id", clientId)), gauge);
     }
 
-    /** Adds a number or text that concerns a part of the application, in place of an earlier one; it is read whenever somebody looks. */
+    /** Adds or replaces a gauge, which calls the supplier on each read. */
     <T> MetricName addGauge(
             String name, String group, String description, Map<String, String> tags, Supplier<T> value) {
         MetricName metric = registry.metricName(name, group, description, tags);
@@ -138,7 +133,7 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
         return registry.sensor(ofThisThread(name), recordingLevel, parents);
     }
 
-    /** Tasks on several threads name their sensors alike. */
+    /** Qualifies a sensor name, because tasks on different threads use the same names. */
     private static String ofThisThread(String name) {
         return "external." + Thread.currentThread().getName() + "." + Objects.requireNonNull(name, "name");
     }
@@ -166,14 +161,7 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
         registry.removeSensor(sensor.name());
     }
 
-    /**
-     * Adds a sensor for numbers of events, with their rate and sum.
-     *
-     * @param what the events: the first part of the metrics' names
-     * @param group the metrics' group
-     * @param tags the metrics' tags
-     * @param parents record what it records
-     */
+    /** Returns the sensor for the metrics {@code <what>-rate} and {@code <what>-total}, adding it if necessary. */
     Sensor addEvents(String what, String group, Map<String, String> tags, Sensor... parents) {
         Sensor sensor = registry.sensor(group + tags + what, Sensor.RecordingLevel.INFO, parents);
         if (!sensor.hasMetrics()) {
@@ -187,7 +175,7 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
         return sensor;
     }
 
-    /** Takes all metrics back from the reporters and closes these. */
+    /** Closes the registry and its reporters. */
     @Override
     public void close() {
         registry.close();

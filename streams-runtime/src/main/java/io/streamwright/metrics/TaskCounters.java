@@ -5,23 +5,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a task has counted since it was made. Immutable.
+ * A task's totals since it was created.
  *
- * @param processed records processed, aborted and repeated ones included
- * @param dropped records left aside by operators or dropped by handlers
- * @param commits transactions committed
- * @param aborts transactions aborted
- * @param errors errors of its transactions, by category; a category without any may be missing
+ * @param processed the records processed, including aborted and reprocessed ones
+ * @param dropped the records dropped by operators or exception handlers
+ * @param errors the transaction errors by category; categories without errors may be absent
  */
 public record TaskCounters(long processed, long dropped, long commits, long aborts, Map<ErrorCategory, Long> errors) {
-    /** Nothing was counted yet. */
     public static final TaskCounters NONE = new TaskCounters(0, 0, 0, 0, Map.of());
 
     public TaskCounters {
         errors = Map.copyOf(errors);
     }
 
-    /** Returns what both have counted together. */
     public TaskCounters plus(TaskCounters other) {
         Map<ErrorCategory, Long> all = new HashMap<>(errors);
         other.errors.forEach((category, count) -> all.merge(category, count, Long::sum));

@@ -15,11 +15,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.Sensor;
 
-/**
- * Turns what a task counts into metrics of the task and of its thread.
- *
- * <p>Owner: the worker of the task.
- */
+/** Publishes a task's counters as task-level and thread-level metrics. Confined to the task's worker. */
 public final class TaskMeter {
     private static final String TASK_GROUP = "stream-task-metrics";
     private static final String THREAD_GROUP = "stream-thread-metrics";
@@ -37,7 +33,7 @@ public final class TaskMeter {
     private final Map<DropSite, Sensor> dropSensors = new HashMap<>();
     private final Map<DropSite, Long> reportedDrops = new HashMap<>();
     private TaskCounters reported = TaskCounters.NONE;
-    // Volatile: written by the worker, read by whoever looks at the metrics.
+    // Volatile: gauges are read by any thread.
     private volatile Optional<WaitingWindows> waiting = Optional.empty();
     private volatile int openIterators;
 
@@ -82,7 +78,7 @@ public final class TaskMeter {
         return sensor;
     }
 
-    /** Takes over what the task has counted by now. */
+    /** Records the increase of the counters since the last report. */
     public void report(TaskCounters counted) {
         if (counted.equals(reported)) {
             return;
@@ -95,18 +91,13 @@ public final class TaskMeter {
         reported = counted;
     }
 
-    /**
-     * Takes over how the task stands now.
-     *
-     * @param waitingNow what waits in it for event time
-     * @param openIteratorsNow how many iterators are open on its stores
-     */
+    /** Updates the gauges for windows waiting on event time and for open store iterators. */
     public void report(Optional<WaitingWindows> waitingNow, int openIteratorsNow) {
         waiting = waitingNow;
         openIterators = openIteratorsNow;
     }
 
-    /** Takes over the task's counts of dropped records. */
+    /** Records the increase in dropped records since the last report. */
     public void reportDrops(Map<DropSite, Long> drops) {
         drops.forEach((site, count) -> record(
                 dropSensors.computeIfAbsent(site, this::dropSensor), count - reportedDrops.getOrDefault(site, 0L)));

@@ -1,8 +1,8 @@
 /**
- * What an application measures of itself: a registry around that of kafka-clients, and the numbers of each task.
+ * Application and task metrics, built on the kafka-clients registry.
  *
- * <p>Written by the workers, once for each batch of work; read by reporters and programs on any thread. May use the public packages and
- * {@code loop}.
+ * <p>Workers update them once per batch of work, and any thread may read them. May use the public packages and {@code
+ * loop}.
  */
 @NullMarked
 package io.streamwright.metrics;
