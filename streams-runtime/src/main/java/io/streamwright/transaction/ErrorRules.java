@@ -5,15 +5,13 @@ import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.loop.Jitter;
 
 /**
- * How errors of a task's transaction are answered. Immutable.
+ * The error handling settings of a task's transactions.
  *
- * @param classifier gives errors their category
- * @param handler says what is done
- * @param taskTimeoutMs how long errors that may be retried are, without a commit in between; then they count as
+ * @param taskTimeoutMs how long retriable errors may persist without a commit before they count as
  *     application-recoverable
- * @param answerTimeoutMs how long the log may take to answer a commit or an abort
- * @param retryBackoffMs pause before the first repetition of a failed call, doubled with each further one up to a second
- * @param jitter spreads the pauses
+ * @param answerTimeoutMs how long to wait for the response to a commit or abort
+ * @param retryBackoffMs the initial backoff, which doubles with each failure up to one second
+ * @param jitter randomizes the backoff
  */
 public record ErrorRules(
         ErrorClassifier classifier,
@@ -25,16 +23,11 @@ public record ErrorRules(
     private static final long LONGEST_BACKOFF_MS = 1_000;
     private static final int MOST_DOUBLINGS = 10;
 
-    /** Returns these rules with another handler. */
     public ErrorRules with(TransactionErrorHandler other) {
         return new ErrorRules(classifier, other, taskTimeoutMs, answerTimeoutMs, retryBackoffMs, jitter);
     }
 
-    /**
-     * Returns how long to wait before the next try, in milliseconds.
-     *
-     * @param failuresInARow how often it failed so far; the pause is doubled with each, up to a second
-     */
+    /** Returns the exponential backoff, with jitter, after this many consecutive failures. */
     public long backoffMs(int failuresInARow) {
         int doublings = Math.max(0, Math.min(MOST_DOUBLINGS, failuresInARow - 1));
         long firstMs = Math.min(LONGEST_BACKOFF_MS, retryBackoffMs);

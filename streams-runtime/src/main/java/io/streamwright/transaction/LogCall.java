@@ -2,23 +2,23 @@ package io.streamwright.transaction;
 
 import io.streamwright.errors.TransactionApi;
 
-/** A call of the log that a task's transaction makes. */
+/** The step of a transaction at which an error occurred. */
 enum LogCall {
-    /** Opening the transactional id, and asking what is committed. */
+    /** Opening the transactional id and fetching the committed offsets. */
     OPEN(TransactionApi.TRANSACTION, true),
-    /** Bringing the stores up to their changelogs. */
+    /** Restoring the stores from their changelogs. */
     RESTORE(TransactionApi.TRANSACTION, true),
     /** Beginning a transaction: nothing is in it yet. */
     BEGIN(TransactionApi.TRANSACTION, true),
-    /** Writing a record. After a failure the log takes nothing more of this transaction. */
+    /** Writing a record. After a failure the transaction must abort. */
     APPEND(TransactionApi.PRODUCER, false),
-    /** Adding consumed offsets. After a failure the log takes nothing more of this transaction. */
+    /** Adding consumed offsets. After a failure the transaction must abort. */
     ADD_OFFSETS(TransactionApi.TRANSACTION, false),
-    /** None: code of the program has said, with an error of its own, what is wrong with the transaction. */
+    /** Not a log call: user code threw an exception that is classified as a transaction error. */
     PROCESS(TransactionApi.PRODUCER, false),
-    /** None: the transaction is open for longer than the log allows. */
+    /** Not a log call: the transaction exceeded its timeout. */
     TIME_OUT(TransactionApi.PRODUCER, false),
-    /** Committing. After a failure the outcome is unknown until the call is made again or the id is opened anew. */
+    /** Committing. After a failure the outcome is unknown until the call is retried or the id is reopened. */
     COMMIT(TransactionApi.TRANSACTION, true),
     /** Aborting. */
     ABORT(TransactionApi.TRANSACTION, true);
@@ -31,12 +31,12 @@ enum LogCall {
         this.repeatable = repeatable;
     }
 
-    /** Returns the column of the table of errors. */
+    /** Returns the API under which errors of this call are classified. */
     TransactionApi api() {
         return api;
     }
 
-    /** Returns whether the call alone can be made again; otherwise its transaction is. */
+    /** Returns whether the call can be retried by itself, without redoing the transaction. */
     boolean isRepeatable() {
         return repeatable;
     }

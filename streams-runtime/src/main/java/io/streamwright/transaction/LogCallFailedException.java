@@ -3,14 +3,11 @@ package io.streamwright.transaction;
 import io.streamwright.errors.ErrorClassifier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A call of the log failed, or code of the program says that its transaction has; the cause is what was thrown. Tells such failures
- * from those of single records. Immutable.
- */
+/** Wraps an exception from a log call or user code that fails the whole transaction rather than one record. */
 public final class LogCallFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Causes may form a circle. */
+    /** Guards against cyclic cause chains. */
     private static final int MAX_DEPTH = 50;
 
     private final LogCall call;
@@ -22,27 +19,27 @@ public final class LogCallFailedException extends RuntimeException {
         this.failure = failure;
     }
 
-    /** Makes the failure of what has to be asked before a record can be written: its transaction fails with it, as by a write. */
+    /** Wraps the failure of a lookup needed for a write. It is handled like a failed append. */
     public static LogCallFailedException beforeWriting(RuntimeException failure) {
         return new LogCallFailedException(LogCall.APPEND, failure);
     }
 
-    /** Makes the failure of what has to be asked before a task can read: the task is not open yet. */
+    /** Wraps the failure of a lookup needed before reading. It is handled like a failure to open the task. */
     public static LogCallFailedException beforeReading(RuntimeException failure) {
         return new LogCallFailedException(LogCall.OPEN, failure);
     }
 
-    /** Makes the failure that code of the program reports: in its own words, an error of the transaction (see {@link ErrorClassifier#ownCategory}). */
+    /** Wraps a transaction error thrown by user code; see {@link ErrorClassifier#ownCategory}. */
     public static LogCallFailedException byTheProgram(RuntimeException failure) {
         return new LogCallFailedException(LogCall.PROCESS, failure);
     }
 
-    /** Returns whether code of the program reported it, while it processed something. */
+    /** Returns whether user code threw the error during processing. */
     public boolean isByTheProgram() {
         return call == LogCall.PROCESS;
     }
 
-    /** Returns the failed call among the causes of an error, as code of the program may have wrapped it; null if there is none. */
+    /** Finds this exception in a cause chain, since user code may have wrapped it. Returns null if absent. */
     public static @Nullable LogCallFailedException in(Throwable error) {
         Throwable cause = error;
         for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
@@ -54,12 +51,11 @@ public final class LogCallFailedException extends RuntimeException {
         return null;
     }
 
-    /** Returns which call it was. */
     LogCall call() {
         return call;
     }
 
-    /** Returns what the log threw. */
+    /** Returns the wrapped exception. */
     public RuntimeException failure() {
         return failure;
     }

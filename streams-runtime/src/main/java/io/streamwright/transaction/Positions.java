@@ -5,15 +5,11 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Offsets without their metadata.
- *
- * <p>Immutable: holds nothing.
- */
+/** Strips the metadata from committed offsets. */
 final class Positions {
     private Positions() {}
 
-    /** Returns the offsets, in a map of the caller's own. */
+    /** Returns the offsets in a new, mutable map. */
     static Map<TopicPartition, Long> of(Map<TopicPartition, OffsetAndMetadata> offsets) {
         Map<TopicPartition, Long> positions = new HashMap<>();
         offsets.forEach((partition, offset) -> positions.put(partition, offset.offset()));

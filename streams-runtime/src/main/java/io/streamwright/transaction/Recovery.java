@@ -6,13 +6,12 @@ import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is done about a failed call of the log. Immutable.
+ * The decision on how to recover from a failed log call.
  *
- * @param category of the error
- * @param action the action, one that the failed call allows
- * @param notBeforeMs when to go on
- * @param isWaitAsked whether the handler asked for this wait; otherwise it is the engine's own
- * @param failure why the task stops; null if the action is none of the shutdowns
+ * @param action an action that is valid for the failed call
+ * @param notBeforeMs the end of the backoff
+ * @param isWaitAsked whether the handler specified the backoff
+ * @param failure the exception that stops the task; null unless the action is a shutdown
  */
 record Recovery(
         ErrorCategory category,
@@ -30,7 +29,7 @@ record Recovery(
         return category == ErrorCategory.ABORTABLE && !(error instanceof RebalanceInProgressException);
     }
 
-    /** Returns why the task stops, which it must. */
+    /** Returns the exception that stops the task. Requires {@link #isShutdown}. */
     TransactionFailedException failureOfTask() {
         if (failure == null) {
             throw new IllegalStateException("the task does not stop: " + this);

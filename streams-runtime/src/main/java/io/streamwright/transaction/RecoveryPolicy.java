@@ -14,10 +14,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a failed call of the log means for the transaction: the one place where a category becomes an action (KIP-1050).
+ * Maps a failed log call to an error category and a recovery action (KIP-1050).
  *
- * <p>Owner: the transaction. It counts failures in a row, so that an error that comes back unchanged ends as what retrying
- * cannot help.
+ * <p>Counts consecutive failures so that a persistent error is escalated. Confined to the task's worker.
  */
 final class RecoveryPolicy {
     private static final long NEVER = Long.MIN_VALUE;
@@ -36,12 +35,10 @@ final class RecoveryPolicy {
     }
 
     /**
-     * Decides about a failure.
+     * Classifies an error and asks the handler how to recover.
      *
-     * @param error what the call threw, or its future
-     * @param call which call
-     * @param offsets where the transaction began, by input
-     * @param nowMs a clock that never goes back
+     * @param offsets the input offsets at which the transaction began
+     * @param nowMs monotonic time
      */
     Recovery decide(Throwable error, LogCall call, Map<TopicPartition, Long> offsets, long nowMs) {
         anyFailuresInARow++;
@@ -82,7 +79,7 @@ final class RecoveryPolicy {
         };
     }
 
-    /** What could be retried, and was for too long, counts as what a new producer may heal. */
+    /** Escalates retriable errors to application-recoverable once they have lasted for the task timeout. */
     private ErrorCategory categoryOf(Throwable error, LogCall call, long nowMs) {
         ErrorCategory category = classify(error, call);
         boolean isRetriable =
@@ -101,9 +98,9 @@ final class RecoveryPolicy {
     }
 
     /**
-     * Asks the classifier.
+     * Calls the classifier.
      *
-     * @throws IllegalStateException if it has no answer; nothing but this comes of it, so that no failed call is left undecided
+     * @throws IllegalStateException if it throws or returns null; nothing else escapes, so every error gets a decision
      */
     private ErrorCategory classify(Throwable error, LogCall call) {
         String name = rules.classifier().getClass().getName();
@@ -122,10 +119,9 @@ final class RecoveryPolicy {
     }
 
     /**
-     * Asks the handler.
+     * Calls the handler.
      *
-     * @throws IllegalStateException if it has no answer, or none that is legal; the message says what would be. Nothing but this
-     *     comes of it
+     * @throws IllegalStateException if it throws or its response is null or illegal; nothing else escapes
      */
     private TransactionErrorResponse answer(TransactionErrorContext context) {
         String name = rules.handler().getClass().getName();
@@ -153,7 +149,7 @@ final class RecoveryPolicy {
         return rules.backoffMs(anyFailuresInARow);
     }
 
-    /** Stops because the program has no answer to an error, or a wrong one. */
+    /** Stops the task because the classifier or handler gave no valid response. */
     private Recovery stop(
             IllegalStateException wrongAnswer, Throwable error, ErrorCategory category, int attempt, long nowMs) {
         error.addSuppressed(wrongAnswer);
@@ -175,13 +171,13 @@ final class RecoveryPolicy {
                 new TransactionFailedException(message, category, action == Action.SHUTDOWN_APPLICATION, error));
     }
 
-    /** Less will be done next time: the failures before do not count against it. */
+    /** Resets the failure counts, because the next attempt is a smaller transaction. */
     void narrowed() {
         failuresInARow.clear();
         anyFailuresInARow = 0;
     }
 
-    /** Something was committed: what failed before is overcome. */
+    /** Resets the failure counts and the task timeout after a commit. */
     void progressed() {
         failuresInARow.clear();
         anyFailuresInARow = 0;

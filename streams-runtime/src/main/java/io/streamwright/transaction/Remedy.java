@@ -18,13 +18,9 @@ import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/**
- * Says what to change about an error that trying again cannot heal.
- *
- * <p>Immutable: holds nothing that changes.
- */
+/** Suggests fixes for non-retriable errors, for use in messages. */
 final class Remedy {
-    /** Causes may form a circle. */
+    /** Guards against cyclic cause chains. */
     private static final int MAX_DEPTH = 50;
 
     private static final Map<Class<? extends Throwable>, String> REMEDIES = new LinkedHashMap<>();

@@ -5,16 +5,13 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * What became of a task's transactions so far. Immutable.
+ * Totals for a task's transactions.
  *
- * @param commits committed ones
- * @param aborts aborted ones
- * @param reinitializations how often the transactional id was opened
- * @param errors how many errors of the log there were, by category; a category without any is missing
+ * @param reinitializations the number of times the transactional id was opened
+ * @param errors the log errors by category; categories without errors are absent
  */
 public record TransactionCounters(long commits, long aborts, long reinitializations, Map<ErrorCategory, Long> errors) {
 
-    /** Nothing happened yet. */
     public static final TransactionCounters NONE = new TransactionCounters(0, 0, 0, Map.of());
 
     public TransactionCounters {

@@ -2,10 +2,7 @@ package io.streamwright.transaction;
 
 import io.streamwright.errors.ErrorCategory;
 
-/**
- * A transaction that the engine does not go on with: retrying cannot help, or was tried often enough. Nothing of it is visible
- * or stored. Immutable.
- */
+/** Stops a task whose transaction failed with a fatal error or ran out of retries. Uncommitted work is discarded. */
 public final class TransactionFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -23,7 +20,7 @@ public final class TransactionFailedException extends RuntimeException {
         return category;
     }
 
-    /** Returns whether every instance of the application shall stop, not this one alone. */
+    /** Returns whether all instances should shut down, rather than only this one. */
     public boolean isForApplication() {
         return forApplication;
     }

@@ -5,27 +5,22 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * The task, as its transaction sees it.
- *
- * <p>Owner: the task. Called by {@link TaskTransaction} on the worker's thread.
- */
+/** The callbacks through which {@link TaskTransaction} drives its task, on the worker's thread. */
 public interface TransactionParticipant {
 
     /** Returns the input partitions. */
     Set<TopicPartition> inputs();
 
-    /** Forwards what operators held back for the commit, upstream operators first. */
+    /** Forwards the updates that operators cached until the commit, upstream operators first. */
     void emitPending();
 
     /** Returns the offsets to commit, with time in their metadata, for all inputs. */
     Map<TopicPartition, OffsetAndMetadata> consumedOffsets();
 
     /**
-     * The log refused what was done, which is taken back.
+     * Narrows the search for the record that caused an abort.
      *
-     * @param cause what the log said
-     * @return whether less will be done in the next transaction, so that the failure comes nearer to its cause
+     * @return whether the next transaction will cover fewer records
      */
     boolean narrow(Throwable cause);
 
@@ -39,7 +34,7 @@ public interface TransactionParticipant {
         return false;
     }
 
-    /** Returns whether a failure that comes out of restoring the stores is the task's own, and none of the log. */
+    /** Returns whether a failure during restoration came from the task rather than the log. */
     default boolean hasFailed(RuntimeException failure) {
         return false;
     }
@@ -58,13 +53,13 @@ public interface TransactionParticipant {
     /** A transaction has begun on the log: appends any output that was held for it. */
     void releaseOutput();
 
-    /** Closes the processors; they are made anew by {@link #rewind}. Without effect on those that are closed. */
+    /** Closes the open processors. {@link #rewind} recreates them. */
     void closeProcessors();
 
     /**
-     * Goes back to committed offsets: seeks, forgets what was fetched, restores time and makes the processors anew.
+     * Seeks to the committed offsets, discards buffered input, restores time and recreates the processors.
      *
-     * @param committed by partition; partitions that were never committed are missing
+     * @param committed omits partitions that have no committed offset
      */
     void rewind(Map<TopicPartition, OffsetAndMetadata> committed);
 }

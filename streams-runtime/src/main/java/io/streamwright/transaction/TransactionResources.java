@@ -7,14 +7,10 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.store.changelog.RestoreProgress;
 
 /**
- * What a task's transaction works with. Immutable.
+ * The dependencies of a task's transactions.
  *
- * @param task whose it is
- * @param log where it writes
- * @param writer its identity and limits on the log
- * @param membership the group whose offsets it commits
- * @param restoreProgress told how far the stores have caught up
- * @param errors how errors are answered
+ * @param writer the transactional id and producer limits
+ * @param membership the group membership under which offsets are committed
  */
 public record TransactionResources(
         TaskId task,

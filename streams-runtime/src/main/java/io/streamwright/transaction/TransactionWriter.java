@@ -15,10 +15,10 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The producer of a task: opens its transactional id, says of each call that fails which one it was, and answers those that take time with
- * a {@link TransactionEvent}.
+ * Wraps a task's producer, tagging failures with the call and delivering asynchronous results as {@link
+ * TransactionEvent}s.
  *
- * <p>Owner: the transaction, save while the id is being opened: a thread of the log does that.
+ * <p>Confined to the task's worker, except that a log thread opens the transactional id.
  */
 final class TransactionWriter {
     private static final int NEVER = -1;
@@ -26,12 +26,12 @@ final class TransactionWriter {
     private final TransactionResources resources;
     private final Consumer<TransactionEvent> events;
     private long lastCall;
-    /** Open, or being opened; null if it was given up. */
+    /** The open or opening producer; null if there is none. */
     private @Nullable CompletableFuture<TransactionalWriter> writer;
-    /** Whether somebody has asked whether it was opened. */
+    /** Whether {@link #takeOpened} has reported the current producer. */
     private boolean noted;
-    // Volatile: written by whoever opens or writes, which nobody does at the same time.
-    /** In which generation of the group it last wrote or opened; negative before the first time. */
+    // Volatile: written by the opening thread and the worker, never concurrently.
+    /** The group generation of the last open or offset commit; negative before the first. */
     private volatile int usedGeneration = NEVER;
 
     TransactionWriter(TransactionResources resources, Consumer<TransactionEvent> events) {
@@ -48,17 +48,16 @@ final class TransactionWriter {
         };
     }
 
-    /** Gives up the answer to the last call. */
+    /** Ignores the response to the pending call. */
     void forgetCall() {
         lastCall++;
     }
 
     /**
-     * Opens the id unless it is open, then looks up what the group has committed. Whoever was fenced may have been fenced by the task's new
-     * owner, so the group is asked first.
+     * Opens the transactional id if necessary, then fetches the committed offsets. Reopening confirms the group
+     * membership first, to avoid fencing a new owner of the task.
      *
-     * @param inputs partitions to look up
-     * @return the answer, if the log gives it at once; else it will be an event
+     * @return the response if it is available immediately; otherwise it arrives as an event
      */
     Optional<TransactionEvent> open(
             Set<TopicPartition> inputs, Callback<Map<TopicPartition, OffsetAndMetadata>> callback) {
@@ -93,7 +92,7 @@ final class TransactionWriter {
         return opened;
     }
 
-    /** Returns whether the id was opened since this was asked last. */
+    /** Returns whether the id was opened since the last call. */
     boolean takeOpened() {
         boolean taken = !noted && writer != null && writer.isDone() && !writer.isCompletedExceptionally();
         noted |= taken;
@@ -131,7 +130,7 @@ final class TransactionWriter {
         }
     }
 
-    /** A call that fails at once is answered like one that fails later. */
+    /** Starts a commit. Even a synchronous failure goes to the callback. */
     void commit(Callback<CommitResult> callback) {
         long call = ++lastCall;
         CompletableFuture<CommitResult> answer;
@@ -143,7 +142,7 @@ final class TransactionWriter {
         var unused = answer.whenComplete((result, error) -> events.accept(response(call, callback, result, error)));
     }
 
-    /** A call that fails at once is answered like one that fails later. */
+    /** Starts an abort. Even a synchronous failure goes to the callback. */
     void abort(Callback<Void> callback) {
         long call = ++lastCall;
         CompletableFuture<@Nullable Void> answer;
@@ -155,7 +154,7 @@ final class TransactionWriter {
         var unused = answer.whenComplete((nothing, error) -> events.accept(response(call, callback, null, error)));
     }
 
-    /** Gives the producer up without waiting; one that is still being opened is closed when it is open. */
+    /** Discards the producer without waiting. If it is still opening, it is closed afterwards. */
     void giveUp() {
         forgetCall();
         CompletableFuture<TransactionalWriter> old = writer;
