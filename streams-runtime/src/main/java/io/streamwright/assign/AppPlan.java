@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What an application needs on the log, and what it runs. Immutable.
+ * The tasks and internal topics that a topology needs.
  *
- * @param internalTopics repartition and changelog topics, with their partitions; some may exist already
- * @param tasks all tasks, by sub-topology, then partition
- * @param globalInputs all partitions of the topics of global stores, with the store that each feeds
+ * @param internalTopics the repartition and changelog topics, some of which may already exist
+ * @param tasks all tasks, ordered by sub-topology and partition
+ * @param globalInputs the store name for each partition of the global topics
  */
 public record AppPlan(
         List<TopicSpec> internalTopics, List<PlannedTask> tasks, Map<TopicPartition, String> globalInputs) {

@@ -18,11 +18,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Turns a program and the topics that exist into tasks and the internal topics they need.
- *
- * <p>Everything that does not fit is found here, before a record is read, and said in one message.
- *
- * <p>Immutable.
+ * Derives tasks and internal topics from a topology and the existing topics, reporting mismatches before any record is
+ * read.
  */
 public final class AppPlanner {
     private static final String HOW_TO_CREATE =
@@ -43,15 +40,11 @@ public final class AppPlanner {
     }
 
     /**
-     * Plans an application.
+     * Computes the tasks and internal topics of an application.
      *
-     * @param program what it runs
-     * @param applicationId prefix of its internal topics
-     * @param topics what exists on the log
-     * @param settings settings for the internal topics
-     * @throws MissingSourceTopicException if source topics do not exist; names them all
-     * @throws MisconfiguredInternalTopicException if an internal topic exists with another number of partitions; names it
-     * @throws TopologyException if partition counts contradict each other; names the topics
+     * @throws MissingSourceTopicException listing all source topics that do not exist
+     * @throws MisconfiguredInternalTopicException if an internal topic exists with a different partition count
+     * @throws TopologyException if partition counts conflict
      */
     public static AppPlan plan(
             Blueprint program, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {

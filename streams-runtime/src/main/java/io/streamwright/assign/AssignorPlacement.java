@@ -32,11 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Places tasks where a task assignor wants them (KIP-924).
- *
- * <p>Thread-safe: one round at a time asks the assignor.
- */
+/** Computes the target assignment with a {@link TaskAssignor} (KIP-924). Thread-safe: calls are serialized. */
 public final class AssignorPlacement implements TaskPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(AssignorPlacement.class);
 
@@ -47,12 +43,10 @@ public final class AssignorPlacement implements TaskPlacement {
     private SortedMap<TaskId, TaskInfo> tasks = new TreeMap<>();
 
     /**
-     * Makes a placement.
+     * Creates an adapter for a configured assignor.
      *
-     * @param assignor who decides; configured already
-     * @param configs its settings
-     * @param describer describes all tasks of the application as they are now
-     * @param ends says where changelogs end; not asked if one instance without state is to get everything
+     * @param describer supplies the application's current tasks
+     * @param ends looks up changelog end offsets; skipped if the only instance reports no inactive state
      */
     public AssignorPlacement(
             TaskAssignor assignor, AssignmentConfigs configs, Supplier<Map<TaskId, TaskInfo>> describer, Ends ends) {
@@ -63,9 +57,9 @@ public final class AssignorPlacement implements TaskPlacement {
     }
 
     /**
-     * Makes the assignor that is configured, or the default.
+     * Creates the configured or default assignor.
      *
-     * @throws ConfigException if it cannot be made
+     * @throws ConfigException if it cannot be instantiated
      */
     public static TaskAssignor assignor(StreamsConfig config) {
         @Nullable String name = config.getString(StreamsConfig.TASK_ASSIGNOR_CLASS_CONFIG);
@@ -89,9 +83,9 @@ public final class AssignorPlacement implements TaskPlacement {
     }
 
     /**
-     * Asks the assignor, and tells it what became of its answer.
+     * Runs the assignor and reports the validation result back to it.
      *
-     * @throws TaskAssignmentException if the assignor throws, or its answer is wrong; names it, the error and the tasks
+     * @throws TaskAssignmentException if the assignor throws or its assignment is invalid
      */
     @Override
     public synchronized Placement place(Map<String, MemberState> members) {
@@ -128,7 +122,7 @@ public final class AssignorPlacement implements TaskPlacement {
         return new Placement(active, standby, answer.followUp());
     }
 
-    /** Returns for each task with changelogs their ends, added up; nothing if the log does not tell. */
+    /** Returns the sum of the changelog end offsets of each logged task; empty if the lookup fails. */
     private Map<TaskId, Long> endsOfTasks() {
         Set<TopicPartition> changelogs = new HashSet<>();
         Set<TopicPartition> sources = new HashSet<>();
@@ -196,16 +190,15 @@ public final class AssignorPlacement implements TaskPlacement {
                 .toList();
     }
 
-    /** Says up to where stores are to be brought by their changelogs. Thread-safe. */
+    /** Looks up the offsets up to which stores must be restored. Must be thread-safe. */
     @FunctionalInterface
     public interface Ends {
 
         /**
-         * Looks the ends up.
+         * Returns the end offset of each changelog.
          *
-         * @param changelogs all changelogs
-         * @param sources those of them that are source topics: they end where the application has committed
-         * @throws KafkaException if the log does not tell
+         * @param sources the changelogs that are also source topics, which end at the committed offset
+         * @throws KafkaException if the lookup fails
          */
         Map<TopicPartition, Long> of(Set<TopicPartition> changelogs, Set<TopicPartition> sources);
     }

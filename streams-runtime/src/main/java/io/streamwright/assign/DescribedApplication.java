@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** An application as it is shown to assignors. Immutable. */
+/** The immutable application state passed to assignors. */
 final class DescribedApplication implements ApplicationState {
     private final SortedMap<TaskId, TaskInfo> tasks;
     private final Map<ProcessId, KafkaStreamsState> processes = new TreeMap<>();
@@ -68,7 +68,7 @@ final class DescribedApplication implements ApplicationState {
         return tasks;
     }
 
-    /** A process, with its lags if they were asked for. Immutable. */
+    /** One instance. Its lags are null unless the assignor requested them. */
     private record DescribedProcess(
             ProcessDescription description, @Nullable Map<TaskId, Long> knownLags) implements KafkaStreamsState {
 

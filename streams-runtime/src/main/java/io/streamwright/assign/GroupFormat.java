@@ -19,22 +19,23 @@ import java.util.UUID;
 import org.apache.kafka.common.errors.SerializationException;
 
 /**
- * How instances of an application write down what they tell each other.
+ * Serializes the subscription and assignment data that instances exchange in a rebalance.
  *
- * <p>Each message begins with the version of whoever has written it. A later version adds fields at the end, which earlier ones do not
- * read: so instances of different versions work together during an upgrade.
- *
- * <p>Thread-safe: holds nothing.
+ * <p>Each message starts with the writer's version. New versions append fields, which older readers ignore, so mixed
+ * versions work together during a rolling upgrade.
  */
 public final class GroupFormat {
-    /** Since 2 instances say what program they run, and a part ends with the topics that match, a refusal, and for which program it is. */
+    /**
+     * Version 2 adds the topology fingerprint to both messages, and matched topics and a rejection reason to
+     * assignments.
+     */
     private static final short VERSION = 2;
 
     private static final short WITH_PROGRAM = 2;
 
     private GroupFormat() {}
 
-    /** Writes what an instance says of itself. */
+    /** Serializes a member's subscription data. */
     public static byte[] write(MemberState state) {
         return written(out -> {
             out.writeLong(state.instance().process().getMostSignificantBits());
@@ -60,9 +61,9 @@ public final class GroupFormat {
     }
 
     /**
-     * Reads what an instance has said of itself.
+     * Deserializes a member's subscription data.
      *
-     * @throws SerializationException if that is nothing that an instance has written
+     * @throws SerializationException if it is malformed
      */
     public static MemberState readState(byte[] bytes) {
         return read(bytes, (version, in) -> {
@@ -88,9 +89,9 @@ public final class GroupFormat {
     }
 
     /**
-     * Writes what the leader has decided for an instance.
+     * Serializes a member's assignment.
      *
-     * @param program what that instance runs, as it has said itself
+     * @param program the topology fingerprint that the member reported
      */
     public static byte[] write(MemberPart part, String program) {
         return written(out -> {
@@ -110,12 +111,11 @@ public final class GroupFormat {
     }
 
     /**
-     * Reads what the leader has decided.
+     * Deserializes an assignment.
      *
-     * @param program what this instance runs
-     * @return empty if it was decided for an instance with another program: a log gives a member that it knows again what its former self
-     *     had
-     * @throws SerializationException if that is nothing that a leader has written
+     * @param program this instance's topology fingerprint
+     * @return empty if it was computed for another topology, as when a restarted static member gets its old assignment
+     * @throws SerializationException if it is malformed
      */
     public static Optional<MemberPart> readPart(byte[] bytes, String program) {
         return read(bytes, (version, in) -> {
@@ -198,13 +198,11 @@ public final class GroupFormat {
         }
     }
 
-    /** Writes fields. */
     @FunctionalInterface
     private interface Writing {
         void to(DataOutputStream out) throws IOException;
     }
 
-    /** Reads fields. */
     @FunctionalInterface
     private interface Reading<T> {
         T from(short version, DataInputStream in) throws IOException;

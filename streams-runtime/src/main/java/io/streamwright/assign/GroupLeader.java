@@ -18,12 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leads a round: turns a placement of tasks into parts that can be taken up at once.
+ * Computes each member's assignment in a cooperative rebalance.
  *
- * <p>A task that somebody else still has is nobody's in this round: who has it closes it and asks for the next one. So all tasks that
- * stay where they are go on without a pause.
- *
- * <p>Thread-safe: holds nothing that changes.
+ * <p>A task that moves stays unassigned until its owner has closed it and requested another rebalance. All other tasks
+ * keep running.
  */
 public final class GroupLeader {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLeader.class);
@@ -40,12 +38,10 @@ public final class GroupLeader {
     private final String program;
 
     /**
-     * Makes a leader.
+     * Creates a leader.
      *
-     * @param placement says where tasks are to be
-     * @param matching returns the topics that match the program's regular expressions, as the placement has seen them
-     * @param clock says how long it is until tasks are to be placed anew
-     * @param program the mark of this instance's tasks, see {@link SharedProgram}
+     * @param matching supplies the topics that matched the source patterns when the target assignment was computed
+     * @param program this instance's topology fingerprint; see {@link SharedProgram}
      */
     public GroupLeader(TaskPlacement placement, Supplier<Set<String>> matching, Clock clock, String program) {
         this.placement = placement;
@@ -54,17 +50,12 @@ public final class GroupLeader {
         this.program = program;
     }
 
-    /** Returns the mark of this instance's tasks. */
+    /** Returns this instance's topology fingerprint. */
     public String program() {
         return program;
     }
 
-    /**
-     * Leads a round.
-     *
-     * @param members what all instances have said of themselves, by member id
-     * @return what each of them is told
-     */
+    /** Returns the assignments for the given subscriptions. Both maps are keyed by member id. */
     public Map<String, MemberPart> lead(Map<String, MemberState> members) {
         Set<String> strangers = SharedProgram.strangers(members, program);
         if (strangers.isEmpty()) {
@@ -75,7 +66,7 @@ public final class GroupLeader {
         alike.keySet().removeAll(strangers);
         boolean leadsItsOwn = alike.values().stream()
                 .anyMatch(state -> state.instance().program().equals(program));
-        // A leader that is refused knows other tasks than they have: they go on until one of them leads.
+        // A rejected leader does not know the others' tasks, so they keep theirs until one of them leads.
         Map<String, MemberPart> parts = new HashMap<>(leadsItsOwn ? share(alike) : unchanged(alike));
         strangers.forEach(stranger -> parts.put(stranger, MemberPart.refused(REFUSAL)));
         return parts;
@@ -106,7 +97,7 @@ public final class GroupLeader {
                 } else {
                     moving.add(task);
                     if (state.positions().containsKey(task)) {
-                        copies.add(task); // it goes on following until it may run it
+                        copies.add(task); // stays a standby until its owner releases it
                     }
                 }
             }
@@ -143,7 +134,7 @@ public final class GroupLeader {
         return parts;
     }
 
-    /** Returns why there is a round, as far as it shows in what the members say of themselves. */
+    /** Infers the reason for the rebalance from the subscriptions, for logging. */
     static String reason(Map<String, MemberState> members, Placement placed, Set<TaskId> held) {
         Set<String> come = new TreeSet<>();
         Set<TaskId> free = new TreeSet<>();
@@ -173,7 +164,7 @@ public final class GroupLeader {
         return byHost;
     }
 
-    /** Whoever follows tasks asks for the next round, as it may see sooner than the time given that it has caught up. */
+    /** Schedules the follow-up rebalance on members with standbys, which can request it early once caught up. */
     private Map<String, Duration> nextRounds(Placement placed, Map<String, Set<TaskId>> standby) {
         if (placed.askAgain().isEmpty()) {
             return Map.of();
@@ -193,7 +184,7 @@ public final class GroupLeader {
         return nextRounds;
     }
 
-    /** Returns who has each task that somebody has. Of two that say so, one was away while the other was given it. */
+    /** Returns the current owner of each task. Of two claims, the one from the later generation wins. */
     private static Map<TaskId, String> holders(Map<String, MemberState> members) {
         Map<TaskId, String> holders = new HashMap<>();
         members.entrySet().stream()

@@ -4,14 +4,13 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * A process that runs an application, alone or among others. Immutable.
+ * Describes one instance of an application.
  *
- * @param process identifies it
- * @param workers how many workers it runs, at least one
- * @param host where it takes requests ({@code application.server}), as {@code host:port}; empty if it takes none
- * @param rack the rack of its clients ({@code client.rack}); empty if it has none
- * @param tags its {@code client.tag.} settings
- * @param program the mark of its tasks, see {@link SharedProgram}; empty if it does not say
+ * @param workers the number of worker threads, at least one
+ * @param host {@code application.server} as {@code host:port}; empty if not set
+ * @param rack {@code client.rack}; empty if not set
+ * @param tags the {@code client.tag.} settings
+ * @param program the topology fingerprint (see {@link SharedProgram}); empty if not reported
  */
 public record Instance(UUID process, int workers, String host, String rack, Map<String, String> tags, String program) {
     public Instance {
@@ -21,12 +20,11 @@ public record Instance(UUID process, int workers, String host, String rack, Map<
         tags = Map.copyOf(tags);
     }
 
-    /** Returns the same with another number of workers. */
     public Instance with(int newWorkers) {
         return new Instance(process, newWorkers, host, rack, tags, program);
     }
 
-    /** Makes one that does not say what it runs. */
+    /** Creates an instance without a topology fingerprint. */
     Instance(UUID process, int workers, String host, String rack, Map<String, String> tags) {
         this(process, workers, host, rack, tags, "");
     }

@@ -8,16 +8,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the leader of a round has decided for one instance. Immutable.
+ * The assignment that the group leader sends to one instance.
  *
- * @param active tasks that the instance runs; those that it has and are not among them it commits and closes, then asks for a round
- * @param standby tasks whose state it keeps a copy of
- * @param activeByHost which tasks each instance runs that takes requests, by {@code host:port}
- * @param standbyByHost of which tasks it keeps a copy
- * @param nextRound after which time another round is to be asked for; zero if none is needed
- * @param stop why all instances are to stop; empty unless they are
- * @param matching the topics that match the program's regular expressions, with which all instances plan; empty if it has none
- * @param refusal why this instance cannot be in the group, and is to shut down alone; empty if it can
+ * @param active the tasks to run; the instance commits and closes any others, then requests a rebalance
+ * @param activeByHost the active tasks of all instances with an {@code application.server}, by {@code host:port}
+ * @param standbyByHost their standby tasks
+ * @param nextRound the delay before requesting a follow-up rebalance; zero for none
+ * @param stop the reason for shutting down all instances; otherwise empty
+ * @param matching the topics that match the source patterns, from which all instances derive their tasks
+ * @param refusal the reason why this instance is rejected and must shut down; otherwise empty
  */
 public record MemberPart(
         Set<TaskId> active,
@@ -36,7 +35,7 @@ public record MemberPart(
         matching = Set.copyOf(matching);
     }
 
-    /** Returns the part of an instance that cannot be in the group. */
+    /** Returns an assignment that rejects the instance. */
     static MemberPart refused(String refusal) {
         return new MemberPart(Set.of(), Set.of(), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), refusal);
     }

@@ -5,13 +5,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What an instance of an application says of itself at the begin of a round. Immutable.
+ * The subscription data that an instance sends to the leader in a rebalance.
  *
- * @param instance the instance
- * @param generation the last one in which it was told what to run; -1 if it has not been told, or was lost since
- * @param held tasks that it has open, or is about to open or to close: nobody else may have them yet
- * @param positions for each task that it has state of and does not run, the next offsets of its changelogs that the state misses, added up
- * @param stop why all instances are to stop; empty unless this one asks for that
+ * @param generation the generation of its last assignment; -1 if it has none or has lost it
+ * @param held its open, opening and closing tasks, which no other instance may get yet
+ * @param positions the sum of the changelog positions of each task that has local state but is not active here
+ * @param stop the reason if it requests a shutdown of all instances; otherwise empty
  */
 public record MemberState(
         Instance instance, int generation, Set<TaskId> held, Map<TaskId, Long> positions, String stop) {
@@ -20,7 +19,6 @@ public record MemberState(
         positions = Map.copyOf(positions);
     }
 
-    /** Returns the same with other tasks. */
     MemberState holding(Set<TaskId> newHeld) {
         return new MemberState(instance, generation, newHeld, positions, stop);
     }

@@ -21,12 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How many partitions each topic of a program has or is going to have.
+ * Resolves the partition count of each topic of a topology. Not thread-safe.
  *
- * <p>A repartition topic without a number of its own gets as many as the largest input of the part that writes it, and a group
- * of co-partitioned topics gets as many as its largest member.
- *
- * <p>Owner: the planner that made it.
+ * <p>By default a repartition topic gets the count of the largest input of the sub-topologies that write it.
+ * Co-partitioned topics get the count that one of them fixes, or else their largest.
  */
 final class PartitionCounts {
     private final Blueprint program;
@@ -45,7 +43,7 @@ final class PartitionCounts {
         program.repartitionTopics()
                 .forEach((name, topic) -> topic.partitions().ifPresent(count -> repartition.put(name, count)));
         for (int pass = 0; pass <= program.repartitionTopics().size(); pass++) {
-            // Where two parts write for each other, as in a foreign-key join, each one's other inputs decide.
+            // Sub-topologies that feed each other, as in a foreign-key join, are resolved from their other inputs.
             if (!settle(part -> largestInput(part)) && !settle(part -> largestSettledInput(part))) {
                 break;
             }
@@ -60,7 +58,7 @@ final class PartitionCounts {
         joinedGroups().forEach(this::alignGroup);
     }
 
-    /** Returns the groups of topics that need equally many partitions: groups that share a topic are one. */
+    /** Returns the co-partition groups, merging those that share a topic. */
     private List<Set<String>> joinedGroups() {
         List<Set<String>> result = new ArrayList<>();
         for (Set<String> group : program.copartitioned()) {
@@ -78,10 +76,9 @@ final class PartitionCounts {
     }
 
     /**
-     * Settles topics whose writers' inputs are known.
+     * Resolves the topics whose writers have known inputs, and returns whether there were any.
      *
-     * @param input returns a part's largest input; empty if it is not known
-     * @return whether there was one
+     * @param input returns the largest input partition count of a sub-topology, if known
      */
     private boolean settle(Function<SubTopology, OptionalInt> input) {
         Map<String, Integer> settled = new HashMap<>();
@@ -94,7 +91,7 @@ final class PartitionCounts {
         return !settled.isEmpty();
     }
 
-    /** Returns the partitions of a topic that exists or is one of the program's repartition topics. */
+    /** Returns the partition count of an existing topic or a resolved repartition topic. */
     int of(TopicRef topic) {
         Integer planned = topic.internal() ? repartition.get(topic.name()) : null;
         if (planned != null) {
@@ -104,7 +101,7 @@ final class PartitionCounts {
                 .orElseThrow(() -> new TopologyException("topic " + topic.resolve(applicationId) + " does not exist"));
     }
 
-    /** Returns how many tasks a part has: one for each partition of its largest input. */
+    /** Returns a sub-topology's task count, which is the partition count of its largest input. */
     int taskCount(SubTopology part) {
         return largestInput(part).orElse(0);
     }

@@ -8,11 +8,9 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A task that somebody has to run. Immutable.
+ * Describes a task independently of where it runs.
  *
- * @param id sub-topology and partition
- * @param subTopology what it runs
- * @param inputs by input partition, the name of the source node that reads it
+ * @param inputs the source node name for each input partition
  */
 public record PlannedTask(TaskId id, SubTopology subTopology, Map<TopicPartition, String> inputs) {
     public PlannedTask {

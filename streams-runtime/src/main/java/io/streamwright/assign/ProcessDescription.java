@@ -12,13 +12,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What is known of one process of an application before tasks are assigned. Immutable.
+ * The assignor's input for one instance.
  *
- * @param instance the process
- * @param consumers its members of the group, with the tasks that each had; at least one
- * @param active the tasks that it ran
- * @param standbys the tasks of which it kept a standby, or has state on its disk
- * @param lags of tasks with changelogs, how many records their stores lack here; a task that is not there lacks everything
+ * @param consumers its group members, at least one, with their previous tasks
+ * @param active its previous active tasks
+ * @param standbys its previous standby tasks, and other tasks with state on its disk
+ * @param lags the changelog lag by task, in records; an absent task needs a full restore
  */
 public record ProcessDescription(
         Instance instance,
@@ -45,7 +44,6 @@ public record ProcessDescription(
         lags = Map.copyOf(lags);
     }
 
-    /** Returns the name of the process. */
     public ProcessId id() {
         return new ProcessId(instance.process());
     }

@@ -13,16 +13,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tells instances whose tasks are not the same ones: a task is what its sub-topology reads and which stores it keeps, so an instance with
- * others would read some topics twice and leave others to nobody. What programs do with the records may differ, as it does during an
- * upgrade.
+ * Detects instances with incompatible topologies.
  *
- * <p>Thread-safe: holds nothing.
+ * <p>Each sub-topology must have the same inputs and stores on all instances, or some topics would be read twice and
+ * others not at all. Processing logic may differ, as in a rolling upgrade.
  */
 public final class SharedProgram {
     private SharedProgram() {}
 
-    /** Returns a mark that programs have in common whose tasks read the same topics and keep the same stores. */
+    /** Returns a fingerprint of the inputs and stores of each sub-topology. */
     public static String markOf(Blueprint program) {
         StringBuilder tasks = new StringBuilder();
         program.subTopologies().stream()
@@ -56,11 +55,10 @@ public final class SharedProgram {
     }
 
     /**
-     * Returns the members whose program is another than that of the instances at work: those that were told last what to run, and the
-     * leader's among newcomers. Earlier versions do not say what they run, and are trusted.
+     * Returns the members whose fingerprint differs from the group's. The member with the latest generation defines it,
+     * and the leader wins ties. Older versions report no fingerprint and are accepted.
      *
-     * @param members what all instances have said of themselves
-     * @param own the leader's mark
+     * @param own the leader's fingerprint
      */
     static Set<String> strangers(Map<String, MemberState> members, String own) {
         String shared = members.values().stream()

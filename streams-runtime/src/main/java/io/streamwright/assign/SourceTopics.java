@@ -5,7 +5,7 @@ import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
 import java.util.List;
 
-/** Which topics source nodes read. Thread-safe: holds nothing. */
+/** Resolves the topics of source nodes. */
 final class SourceTopics {
     private SourceTopics() {}
 

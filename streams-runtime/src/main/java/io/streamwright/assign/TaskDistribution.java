@@ -25,11 +25,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which process runs and follows which tasks, as an assignor decided (KIP-924).
+ * An assignor's result with the outcome of its validation (KIP-924).
  *
- * <p>An answer that is wrong is kept, too, so that the assignor can be told before it is refused.
- *
- * <p>Immutable.
+ * <p>An invalid result is kept so that the assignor can be notified before it is rejected.
  */
 public final class TaskDistribution {
     private final SortedMap<ProcessId, TaskShare> shares;
@@ -49,14 +47,10 @@ public final class TaskDistribution {
     }
 
     /**
-     * Asks an assignor.
+     * Runs a configured assignor over all tasks and processes, and validates the result.
      *
-     * @param assignor who decides; configured already
-     * @param configs its settings
-     * @param tasks all tasks of the application
-     * @param processes all processes of the application, at least one
-     * @throws TaskAssignmentException if the assignor throws, or returns nothing; names its class
-     * @throws IllegalArgumentException if there is no process, or one twice
+     * @throws TaskAssignmentException if the assignor throws, returns null or lists a process twice
+     * @throws IllegalArgumentException if {@code processes} is empty or has duplicates
      */
     public static TaskDistribution of(
             TaskAssignor assignor,
@@ -103,7 +97,7 @@ public final class TaskDistribution {
         return "task assignor " + assignor.getClass().getName();
     }
 
-    /** Returns what is wrong with an answer, with the tasks and processes concerned. */
+    /** Describes why an assignment is invalid, naming the tasks and processes involved. */
     private static Optional<String> fault(ApplicationState application, TaskAssignment answer, AssignmentError error) {
         return switch (error) {
             case NONE -> missing(application, answer);
@@ -200,40 +194,36 @@ public final class TaskDistribution {
     }
 
     /**
-     * Returns what {@link TaskAssignor#onAssignmentComputed} is to be told: it has no word for a task without a process, so that counts as no
-     * error here, and is refused by {@link #shares()} all the same.
+     * Returns the error code for {@link TaskAssignor#onAssignmentComputed}. An unassigned task has no code and gives
+     * {@code NONE}, although {@link #shares()} rejects it.
      */
     public AssignmentError error() {
         return error;
     }
 
-    /** Returns whether {@link #shares()} can be carried out. */
+    /** Returns whether the assignment is valid and complete. */
     public boolean isWhole() {
         return fault.isEmpty();
     }
 
     /**
-     * Returns what each process is to do.
+     * Returns the tasks of each process.
      *
-     * @throws TaskAssignmentException if the answer is wrong; names the assignor, the error, and the tasks or processes concerned
+     * @throws TaskAssignmentException if the assignment is invalid or incomplete
      */
     public SortedMap<ProcessId, TaskShare> shares() {
         requireWhole();
         return shares;
     }
 
-    /**
-     * Refuses a wrong answer.
-     *
-     * @throws TaskAssignmentException as {@link #shares()}
-     */
+    /** Throws {@link TaskAssignmentException} unless {@link #isWhole} holds. */
     public void requireWhole() {
         fault.ifPresent(message -> {
             throw new TaskAssignmentException(message);
         });
     }
 
-    /** Returns when the assignor is to be asked again, though nothing else has changed; empty if it is not. */
+    /** Returns the earliest follow-up rebalance that the assignor requested, if any. */
     public Optional<Instant> followUp() {
         return followUp;
     }

@@ -14,17 +14,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
-/** Describes planned tasks as assignors see them. Thread-safe: holds nothing. */
+/** Builds the {@link TaskInfo}s passed to assignors. */
 public final class TaskInfos {
     private TaskInfos() {}
 
     /**
-     * Describes tasks.
+     * Describes the given tasks.
      *
-     * @param program what they run
-     * @param applicationId prefix of internal topics
-     * @param tasks the tasks
-     * @param racks says in which racks the replicas of a partition are; empty if it does not know
+     * @param racks returns the racks of a partition's replicas, if known
      */
     public static Map<TaskId, TaskInfo> of(
             Blueprint program,
@@ -67,7 +64,6 @@ public final class TaskInfos {
         return changelogs;
     }
 
-    /** A task. Immutable. */
     private record Info(TaskId id, Set<String> stateStoreNames, Set<TaskTopicPartition> topicPartitions)
             implements TaskInfo {
         private Info {
@@ -81,7 +77,6 @@ public final class TaskInfos {
         }
     }
 
-    /** A partition. Immutable. */
     private record Partition(
             TopicPartition topicPartition, boolean isSource, boolean isChangelog, Optional<Set<String>> rackIds)
             implements TaskTopicPartition {}

@@ -2,14 +2,10 @@ package io.streamwright.assign;
 
 import java.util.Map;
 
-/** Decides which instance of an application is to run which task. Thread-safe. */
+/** Computes the target assignment of tasks to instances. Must be thread-safe. */
 @FunctionalInterface
 public interface TaskPlacement {
 
-    /**
-     * Places every task on one instance, and copies of some on others.
-     *
-     * @param members all instances, by member id
-     */
+    /** Assigns each task to one member, and any standbys to others. {@code members} is keyed by member id. */
     Placement place(Map<String, MemberState> members);
 }

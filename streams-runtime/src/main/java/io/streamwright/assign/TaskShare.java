@@ -6,12 +6,7 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/**
- * What one process is to do. Immutable.
- *
- * @param active the tasks that it runs
- * @param standbys the tasks that it follows
- */
+/** The active and standby tasks assigned to one process. */
 public record TaskShare(SortedSet<TaskId> active, SortedSet<TaskId> standbys) {
     public TaskShare {
         active = sorted(active);

@@ -1,8 +1,8 @@
 /**
- * Which tasks there are, what topics they need, and which instance of an application runs which task.
+ * Derives tasks and internal topics from a topology, and assigns the tasks to instances.
  *
- * <p>Pure: it is asked when an application starts, on the starting thread, and in each round of the group, on the membership's thread.
- * May use {@code topology} and the API; knows neither tasks at work nor logs beyond a topic's description.
+ * <p>Runs on the starting thread and, in a rebalance, on the membership thread. May use {@code topology} and the API.
+ * Depends on topic metadata, but not on running tasks.
  */
 @NullMarked
 package io.streamwright.assign;
