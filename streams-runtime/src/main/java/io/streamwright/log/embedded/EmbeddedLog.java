@@ -20,10 +20,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log that is open in this process.
+ * An embedded log that is open in this process.
  *
- * <p>Thread-safe: it passes requests to its loop. One that is {@linkplain #byHand run by hand} belongs to one thread, which does the
- * loop's work inside of each call.
+ * <p>Thread-safe: requests go to its event loop. A {@linkplain #byHand manually driven} log is confined to one thread,
+ * which runs the loop inside each call.
  */
 public final class EmbeddedLog implements AutoCloseable {
     static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
@@ -33,12 +33,12 @@ public final class EmbeddedLog implements AutoCloseable {
     private final Clock clock;
     private final PublishedTopics topics;
     private final LogLoop loop;
-    /** Null if it is run by hand. */
+    /** Null if the log is driven manually. */
     private final @Nullable LoopThread thread;
 
-    // Volatile: set once by the loop's thread, so that senders can wake it; before that it does not wait yet.
+    // Volatile: set once by the loop thread before it first parks, so that senders can wake it.
     private volatile @Nullable Thread waiting;
-    // Volatile: set by whoever closes the log, read by the loop.
+    // Volatile: set by the closing thread, read by the loop.
     private volatile boolean stopping;
 
     private EmbeddedLog(LogStorage storage, EmbeddedLogSettings settings, Clock clock, boolean ownThread) {
@@ -56,9 +56,9 @@ public final class EmbeddedLog implements AutoCloseable {
     }
 
     /**
-     * Opens a log that runs on a thread of its own, and waits until what is stored was read.
+     * Starts a log on its own thread and waits for recovery to finish.
      *
-     * @param storage what the log consists of; belongs to the log from now on, also if opening fails
+     * @param storage closed by the log, even if opening fails
      * @throws KafkaException if storage cannot be read
      */
     public static EmbeddedLog start(LogStorage storage, EmbeddedLogSettings settings, Clock clock) {
@@ -66,10 +66,10 @@ public final class EmbeddedLog implements AutoCloseable {
     }
 
     /**
-     * Opens a log without a thread, for tests: each call does at once what the loop would do. The clock moves when the test moves
-     * it; {@link #step} does what has fallen due.
+     * Opens a log without a thread, for tests: each call runs the loop synchronously. After advancing the clock, call
+     * {@link #step} to process timeouts.
      *
-     * @param storage what the log consists of; belongs to the log from now on, also if opening fails
+     * @param storage closed by the log, even if opening fails
      * @throws KafkaException if storage cannot be read
      */
     public static EmbeddedLog byHand(LogStorage storage, EmbeddedLogSettings settings, Clock clock) {
@@ -99,7 +99,7 @@ public final class EmbeddedLog implements AutoCloseable {
         }
     }
 
-    /** Does everything that is due now. Only for a log that is run by hand. */
+    /** Runs all work that is due. Only for a manually driven log. */
     public void step() {
         boolean more = true;
         while (more) {
@@ -124,7 +124,7 @@ public final class EmbeddedLog implements AutoCloseable {
         return clock;
     }
 
-    /** Returns whether the log is being closed or is closed, and takes its members' leave for granted. */
+    /** Returns whether the log is closing or closed, in which case members need not leave their groups. */
     boolean isStopping() {
         return stopping;
     }
@@ -135,14 +135,14 @@ public final class EmbeddedLog implements AutoCloseable {
     }
 
     /**
-     * Sends a request and waits for its reply.
+     * Sends a request and waits for its response.
      *
-     * @param what the caller waits for, for the message
-     * @throws TimeoutException if there was no reply in time; whether it was done is not known
+     * @param what describes the request in error messages
+     * @throws TimeoutException if there was no response in time; the outcome is unknown
      */
     <T extends @Nullable Object> T call(
             String what, Duration timeout, Function<CompletableFuture<T>, LogRequest> request) {
-        // Saturated, and before the request is sent: a timeout of any length is a wait, not a failure.
+        // A saturating conversion before sending, so that a very long timeout cannot overflow.
         long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
         CompletableFuture<T> reply = new CompletableFuture<>();
         post(request.apply(reply));
@@ -163,7 +163,7 @@ public final class EmbeddedLog implements AutoCloseable {
         }
     }
 
-    /** Ends the loop and closes storage; without effect if it is closed. */
+    /** Stops the loop and closes storage. Idempotent. */
     @Override
     public void close() {
         stopping = true;

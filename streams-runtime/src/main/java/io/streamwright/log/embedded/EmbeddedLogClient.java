@@ -17,21 +17,13 @@ import io.streamwright.log.embedded.read.CommittedReader;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 
-/**
- * A client of an embedded log.
- *
- * <p>Thread-safe: the log is, and whether it is closed is one atomic flag.
- */
+/** A client of an embedded log. Thread-safe. */
 final class EmbeddedLogClient implements LogClient {
     private final EmbeddedLog log;
     private final Runnable release;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /**
-     * Makes a client.
-     *
-     * @param release called once when it is closed
-     */
+    /** Creates a client that runs {@code release} once when closed. */
     EmbeddedLogClient(EmbeddedLog log, Runnable release) {
         this.log = log;
         this.release = release;

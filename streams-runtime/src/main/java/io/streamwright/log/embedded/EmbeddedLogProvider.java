@@ -15,10 +15,8 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 /**
  * Opens logs in a directory ({@code embedded:PATH}) or in memory ({@code memory:NAME}).
  *
- * <p>All clients of this process that name one directory, or one name, share one log; it is closed with the last of them, and one in
- * memory is gone then. The settings of the first client hold.
- *
- * <p>Thread-safe.
+ * <p>Clients of the same directory or name in one process share a log, which uses the first client's settings. It
+ * closes with the last client, and an in-memory log then loses its data.
  */
 public final class EmbeddedLogProvider implements LogProvider {
     private static final String DIRECTORY_PREFIX = "embedded:";
@@ -52,7 +50,7 @@ public final class EmbeddedLogProvider implements LogProvider {
         return RocksLogStorage.open(directory, settings.flush());
     }
 
-    /** Returns one path for all the ways to write it; the last part need not exist. */
+    /** Returns the canonical path, which need not exist yet. */
     private static Path canonical(String address) {
         String path = address.substring(DIRECTORY_PREFIX.length());
         if (path.isBlank()) {

@@ -12,12 +12,12 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an embedded log runs. Immutable.
+ * Settings of an embedded log.
  *
- * @param flush what a commit survives
- * @param limits bounds of memory and time
- * @param steps how the ends of transactions are written
- * @param faults told of every dangerous place, for tests
+ * @param flush the durability of commits
+ * @param limits memory and time limits
+ * @param steps how the steps of a transaction are grouped into writes
+ * @param faults fault injection hook for tests
  */
 public record EmbeddedLogSettings(FlushMode flush, LogLimits limits, WriteSteps steps, FaultPoints faults) {
     /** {@code sync} or {@code os}: whether a commit survives a crash of the machine, or only of the process. */
@@ -29,14 +29,14 @@ public record EmbeddedLogSettings(FlushMode flush, LogLimits limits, WriteSteps 
     /** The longest transaction timeout that a writer may ask for. */
     public static final String MAX_TRANSACTION_TIMEOUT_MS_CONFIG = "embedded.transaction.max.timeout.ms";
 
-    /** What holds if nothing is configured. */
+    /** The default settings. */
     public static final EmbeddedLogSettings DEFAULT =
             new EmbeddedLogSettings(FlushMode.SYNC, LogLimits.DEFAULT, WriteSteps.TOGETHER, FaultPoints.NONE);
 
     /**
-     * Reads the settings of the embedded log; others are ignored.
+     * Parses the embedded log's settings, ignoring all others.
      *
-     * @throws InvalidConfigurationException if a value is impossible; names it and what is possible
+     * @throws InvalidConfigurationException if a value is invalid
      */
     public static EmbeddedLogSettings of(Map<String, ?> config) {
         LogLimits limits = LogLimits.DEFAULT;
@@ -83,12 +83,12 @@ public record EmbeddedLogSettings(FlushMode flush, LogLimits limits, WriteSteps 
         throw new InvalidConfigurationException(name + "=" + value + " is less than " + min);
     }
 
-    /** Returns these settings with the ends of transactions written in another way. */
+    /** Returns a copy with the given grouping of writes. */
     public EmbeddedLogSettings with(WriteSteps otherSteps) {
         return new EmbeddedLogSettings(flush, limits, otherSteps, faults);
     }
 
-    /** Returns these settings with somebody who is told of dangerous places. */
+    /** Returns a copy with the given fault injection hook. */
     public EmbeddedLogSettings with(FaultPoints otherFaults) {
         return new EmbeddedLogSettings(flush, limits, steps, otherFaults);
     }

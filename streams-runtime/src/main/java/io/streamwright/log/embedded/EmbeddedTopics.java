@@ -28,9 +28,8 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Topics and offsets of the embedded log. Bounds are those last published; the rest is asked of the loop.
- *
- * @param log whose topics they are
+ * Topic and offset operations of the embedded log. Topic descriptions and partition offsets come from the published
+ * views; changes and group offsets go through the loop.
  */
 record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     private static final int MAX_NAME_LENGTH = 249;

@@ -28,13 +28,13 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes transactions to the embedded log: collects records into batches and sends these to the loop.
+ * Writes transactions to the embedded log by batching records and sending the batches to the loop.
  *
- * <p>Owner: the thread that has the open transaction; another one may begin the next. What the loop has to tell it
- * arrives in futures and in the transaction that both share, and is looked at with the next call.
+ * <p>Each transaction is confined to one thread; another thread may begin the next. The loop reports results through
+ * futures and the shared transaction object, which the writer checks on its next call.
  */
 final class EmbeddedWriter implements TransactionalWriter {
-    /** What a broker allows. */
+    /** Kafka's default {@code offset.metadata.max.bytes}. */
     private static final int MAX_METADATA_LENGTH = 4096;
 
     private final EmbeddedLog log;
@@ -42,12 +42,12 @@ final class EmbeddedWriter implements TransactionalWriter {
     private final Map<TopicPartition, PartitionBuffer> buffers = new HashMap<>();
     private final OpenTransactionWork work = new OpenTransactionWork();
     private ProducerIdentity producer;
-    /** Whoever has the open transaction; between transactions there is none. */
+    /** The open transaction's thread; reset between transactions. */
     private Owner owner;
 
     /** Null if no transaction is open; kept until its end is known. */
     private @Nullable WriterTransaction transaction;
-    /** The reply to the last request to end the transaction; null if there was none or it was looked at. */
+    /** The response to the last commit or abort; null if there is none or it has been applied. */
     private @Nullable CompletableFuture<EndTransaction.Reply> ending;
 
     /** Whether the last transaction was committed and none was begun since. */
@@ -84,7 +84,7 @@ final class EmbeddedWriter implements TransactionalWriter {
         buffers.values().forEach(PartitionBuffer::reset);
     }
 
-    /** Takes note of the end of the last transaction. */
+    /** Applies the result of the last commit or abort. */
     private void settle() {
         CompletableFuture<EndTransaction.Reply> reply = ending;
         if (transaction == null || (reply != null && reply.isDone())) {
@@ -249,11 +249,11 @@ final class EmbeddedWriter implements TransactionalWriter {
         try {
             send(open);
         } catch (RuntimeException failure) {
-            // Nothing is under way: what was asked for can be seen to have failed, and the transaction can be aborted.
+            // Nothing is in flight: fail the future, so that the caller can abort.
             reply.completeExceptionally(failure);
         }
         CompletableFuture<T> shown = new CompletableFuture<>();
-        // Not thenApply: it would wrap the failure, and those who wait look for the log's own exception.
+        // Not thenApply: it would wrap the failure, and callers expect the log's own exception.
         var unused = reply.whenComplete((value, failure) -> {
             if (failure == null) {
                 shown.complete(result.apply(value));
@@ -280,7 +280,7 @@ final class EmbeddedWriter implements TransactionalWriter {
         work.dropUnsent();
     }
 
-    /** What the open transaction consists of so far. Owner: the writer. */
+    /** The open transaction's unsent requests and progress. */
     private static final class OpenTransactionWork {
         private final Map<String, Integer> offsetSequences = new HashMap<>();
         private List<LogRequest> unsent = new ArrayList<>();
@@ -313,7 +313,7 @@ final class EmbeddedWriter implements TransactionalWriter {
             return taken;
         }
 
-        /** Whether the log knows nothing of the transaction, and need not. */
+        /** Whether the transaction has no sent or queued requests. */
         boolean isNothing() {
             return !anythingSent && unsent.isEmpty();
         }

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The logs that clients of this process have open, each counted.
+ * Reference-counts the logs that are open in this process.
  *
- * <p>Thread-safe: one lock, held while a log is opened or closed, as a directory can be open once only. It is static as the directory
- * lock is: both are the process's.
+ * <p>Thread-safe: one lock is held while opening or closing, because a directory can be open only once. The state is
+ * static because directory locks are process-wide.
  */
 final class OpenLogs {
     private static final Map<String, Counted> BY_ADDRESS = new HashMap<>();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Owner: the writer.
  */
 final class PartitionBuffer {
-    /** A batch is sent when it is so large; the end of the transaction sends what is left. */
+    /** The size at which a batch is sent; the commit sends any remainder. */
     private static final int BATCH_BYTES = 64 << 10;
 
     private final TopicPartition partition;
@@ -59,10 +59,10 @@ final class PartitionBuffer {
         return builder.isEmpty();
     }
 
-    /** Cuts the batch with the next sequence number. */
+    /** Seals the batch with the next sequence number. */
     RecordBatch seal(ProducerIdentity producer) {
         int baseSequence = nextSequence;
-        // Sequences begin again at 0 behind the largest number.
+        // Sequence numbers wrap around to 0.
         nextSequence = (nextSequence + builder.count()) & Integer.MAX_VALUE;
         return builder.seal(producer.producerId(), producer.epoch(), baseSequence);
     }

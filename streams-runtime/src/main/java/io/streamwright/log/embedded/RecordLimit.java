@@ -7,19 +7,19 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How large a record of a topic may be. Immutable.
+ * A topic's record size limit.
  *
- * @param maxBytes of a batch that holds the record alone
+ * @param maxBytes the maximum size of a single-record batch
  */
 record RecordLimit(int maxBytes) {
     static final String CONFIG = "max.message.bytes";
-    /** What a broker allows unless the topic says otherwise: a megabyte, and a batch header of Kafka. */
+    /** Kafka's default {@code max.message.bytes}: 1 MiB plus log overhead. */
     private static final int DEFAULT_MAX_BYTES = 1_048_588;
 
     /**
-     * Returns the limit that a topic's settings say.
+     * Reads the limit from a topic's settings.
      *
-     * @throws InvalidConfigurationException if the value is no positive number
+     * @throws InvalidConfigurationException if the value is not a positive number
      */
     static RecordLimit of(TopicSpec topic) {
         String value = topic.config().get(CONFIG);

@@ -1,8 +1,9 @@
 /**
- * The embedded log: the whole of a log in one process, with its own transaction coordinator, in a directory or in memory.
+ * The embedded log: an in-process log with its own transaction coordinator, stored in a directory or in memory.
  *
- * <p>Here are its clients, which run on their callers' threads and send requests to the log's one loop ({@code .execution}); readers
- * do not need the loop ({@code .read}). Uses its own sub-packages and {@code loop}; knows nothing of tasks or of the other log.
+ * <p>This package has its clients, which run on their callers' threads and send requests to a single event loop ({@code
+ * .execution}). Readers ({@code .read}) bypass the loop. Uses its subpackages and {@code loop}, and does not depend on
+ * tasks or the Kafka log.
  */
 @NullMarked
 package io.streamwright.log.embedded;

@@ -6,12 +6,12 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes records into one growing array and cuts batches from it.
+ * Encodes records into batches, reusing one growing buffer after each {@link #seal}.
  *
- * <p>Owner: the writer that made it. After {@link #seal} it is empty and goes on with the same array.
+ * <p>Confined to its writer.
  */
 public final class BatchBuilder {
-    /** The most that is written of a record besides its key, value and headers. */
+    /** The maximum size of a record without its key, value and headers. */
     private static final int MAX_RECORD_OVERHEAD = Varints.MAX_LONG_BYTES + 3 * Varints.MAX_INT_BYTES;
 
     private static final int INITIAL_BYTES = 1024;
@@ -22,11 +22,7 @@ public final class BatchBuilder {
     private long baseTimestamp;
     private long maxTimestamp;
 
-    /**
-     * Returns the size of a batch that holds this record alone.
-     *
-     * @return bytes, header of the batch included; no less than what is stored
-     */
+    /** Returns an upper bound for the bytes of a batch with only this record, including the batch header. */
     public static long sizeOfSingle(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
         return (long) BatchFormat.HEADER_BYTES + Varints.MAX_LONG_BYTES + sizeOf(key) + sizeOf(value) + sizeOf(headers);
     }
@@ -108,12 +104,9 @@ public final class BatchBuilder {
     }
 
     /**
-     * Cuts the batch and empties the builder.
+     * Returns the finished batch, which has no offset yet, and empties the builder.
      *
-     * @param producerId whose records these are
-     * @param epoch of the transaction they belong to
-     * @param baseSequence sequence number of the first record
-     * @return the batch, not yet placed in a partition
+     * @param baseSequence the sequence number of the first record
      */
     public RecordBatch seal(long producerId, long epoch, int baseSequence) {
         byte[] bytes = Arrays.copyOf(buffer, position);
@@ -129,13 +122,10 @@ public final class BatchBuilder {
     }
 
     /**
-     * Makes the marker that ends a transaction on a partition.
+     * Creates a commit or abort marker.
      *
-     * @param producerId whose transaction it ends
-     * @param epoch of the data of the transaction it ends
-     * @param commit whether the transaction is committed, or else aborted
-     * @param coordinatorEpoch of the coordinator that decided
-     * @param timestamp when it was decided
+     * @param epoch the producer epoch of the transaction's data
+     * @param timestamp when the outcome was decided
      */
     public static RecordBatch marker(
             long producerId, long epoch, boolean commit, int coordinatorEpoch, long timestamp) {

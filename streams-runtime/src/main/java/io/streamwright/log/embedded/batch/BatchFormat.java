@@ -6,28 +6,27 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * Where each field of a batch stands.
+ * The binary layout of a batch, as position, field and size in bytes.
  *
  * <pre>
- *  0 base offset     8   set by the log when it appends, as is the next: they are not under the checksum
- *  8 appended at     8   milliseconds since the epoch by the log's clock
- * 16 checksum        4   CRC-32C of everything behind it
- * 20 magic           1
- * 21 flags           1   control, commit
- * 22 reserved        2
- * 24 producer id     8
- * 32 producer epoch  8   of a marker: the data epoch of the transaction it ends
- * 40 base sequence   4   of a marker: the coordinator epoch
- * 44 record count    4
- * 48 base timestamp  8
- * 56 max timestamp   8
- * 64 records
+ *  0  base offset      8  set by the log on append; not checksummed
+ *  8  appended at      8  the log's time in epoch milliseconds; set on append, not checksummed
+ * 16  checksum         4  CRC-32C of all following bytes
+ * 20  magic            1
+ * 21  flags            1  control, commit
+ * 22  reserved         2
+ * 24  producer id      8
+ * 32  producer epoch   8  in a marker: the data epoch of the transaction it ends
+ * 40  base sequence    4  in a marker: the coordinator epoch
+ * 44  record count     4
+ * 48  base timestamp   8
+ * 56  max timestamp    8
+ * 64  records
  * </pre>
  *
- * A record is: timestamp less base timestamp, key, value, number of headers, headers. Byte strings have their length plus one in
- * front, zero for null; numbers are {@link Varints}. A record's offset is the base offset plus its index.
- *
- * <p>Immutable: holds nothing.
+ * <p>A record consists of timestamp delta, key, value, header count and headers. Nullable byte strings are prefixed
+ * with their length plus one, or zero for null; numbers are {@link Varints}. A record's offset is the base offset plus
+ * its index.
  */
 final class BatchFormat {
     static final int BASE_OFFSET = 0;

@@ -6,10 +6,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
 
 /**
- * One batch of the log with its header decoded: records of one producer's transaction, or the marker that ends one.
+ * A batch with its header decoded: either records of one transaction or an end marker.
  *
- * <p>Immutable once {@link #placeAt} was called by the log; the bytes are shared with storage and readers and nobody changes
- * them.
+ * <p>Immutable after {@link #placeAt}. The bytes are shared with storage and readers and must not be modified.
  */
 public final class RecordBatch {
     private final byte[] bytes;
@@ -39,13 +38,12 @@ public final class RecordBatch {
     }
 
     /**
-     * Parses and checks a stored batch.
+     * Parses and validates a stored batch.
      *
-     * @param bytes the batch; kept, not copied
-     * @param baseOffset under which it is stored
-     * @param log names the log in the message
-     * @param partition names the partition in the message
-     * @throws CorruptRecordException if the bytes are not what was written
+     * @param bytes retained, not copied
+     * @param baseOffset the offset under which it is stored
+     * @param log the log's location, for error messages
+     * @throws CorruptRecordException if the batch is corrupt
      */
     public static RecordBatch parse(byte[] bytes, long baseOffset, String log, TopicPartition partition) {
         String damage = damageOf(bytes, baseOffset);
@@ -73,19 +71,14 @@ public final class RecordBatch {
         return place == baseOffset ? "" : "it was written for offset " + place;
     }
 
-    /**
-     * Sets the batch's place in its partition. Called once, by the log, before anybody else sees the batch.
-     *
-     * @param offset offset of its first record
-     * @param appendedAtMs when the log took it
-     */
+    /** Sets the base offset and append time. The log calls this once, before publishing the batch. */
     public void placeAt(long offset, long appendedAtMs) {
         baseOffset = offset;
         BatchFormat.putLong(bytes, BatchFormat.BASE_OFFSET, offset);
         BatchFormat.putLong(bytes, BatchFormat.APPENDED_AT, appendedAtMs);
     }
 
-    /** Returns the batch as it is stored. Nobody changes the array. */
+    /** Returns the stored form, which must not be modified. */
     public byte[] bytes() {
         return bytes;
     }
@@ -99,7 +92,7 @@ public final class RecordBatch {
         return baseOffset;
     }
 
-    /** Returns the offset behind the last record. */
+    /** Returns the offset after the last record. */
     public long nextOffset() {
         return baseOffset + count;
     }
@@ -121,7 +114,7 @@ public final class RecordBatch {
         return baseSequence;
     }
 
-    /** Returns whether this is a marker and holds no records of a program. */
+    /** Returns whether this is an end marker rather than user data. */
     public boolean isControl() {
         return control;
     }
@@ -136,7 +129,7 @@ public final class RecordBatch {
         return baseSequence;
     }
 
-    /** Returns when the log took the batch, by its clock. */
+    /** Returns the log append time. */
     public long appendedAtMs() {
         return BatchFormat.getLong(bytes, BatchFormat.APPENDED_AT);
     }
@@ -152,9 +145,8 @@ public final class RecordBatch {
     }
 
     /**
-     * Returns the records from an offset on, in the order of their offsets.
+     * Decodes the records at or after an offset, in order.
      *
-     * @param fromOffset records below are passed over
      * @throws CorruptRecordException if the records do not fill the batch exactly
      */
     public List<LogRecord> decode(long fromOffset) {

@@ -9,11 +9,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the records of one batch from first to last.
- *
- * <p>Owner: the thread that made it, for one pass.
- */
+/** Decodes the records of one batch. Single-use and not thread-safe. */
 final class RecordDecoder {
     private static final byte[] EMPTY = {};
 

@@ -1,20 +1,14 @@
 package io.streamwright.log.embedded.batch;
 
-/**
- * Numbers in as few bytes as they need: seven bits a byte, the lowest first, the top bit says that more follow.
- *
- * <p>Immutable: holds nothing.
- */
+/** Variable-length integers: seven bits per byte, least significant first, with the top bit as continuation flag. */
 final class Varints {
-    /** Most bytes that an int takes. */
     static final int MAX_INT_BYTES = 5;
 
-    /** Most bytes that a long takes. */
     static final int MAX_LONG_BYTES = 10;
 
     private Varints() {}
 
-    /** Writes a number that is never negative; returns the position behind it. */
+    /** Writes a non-negative varint and returns the position after it. */
     static int putUnsigned(byte[] target, int position, int value) {
         int rest = value;
         int at = position;
@@ -26,7 +20,7 @@ final class Varints {
         return at;
     }
 
-    /** Writes a signed number, small magnitudes in few bytes; returns the position behind it. */
+    /** Writes a zigzag varint and returns the position after it. */
     static int putSigned(byte[] target, int position, long value) {
         long rest = (value << 1) ^ (value >> 63);
         int at = position;

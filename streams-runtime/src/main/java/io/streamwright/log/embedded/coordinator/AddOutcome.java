@@ -3,13 +3,12 @@ package io.streamwright.log.embedded.coordinator;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import org.jspecify.annotations.Nullable;
 
-/** How the coordinator answered a request to list participants of a transaction. Immutable. */
+/** The coordinator's response to a request to add participants to a transaction. */
 public sealed interface AddOutcome {
 
-    /** Calls the method for the case that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
-    /** All are in the list once the decision's records are durable; only then may their data be written. */
+    /** The participants are added. Their data may be written only once the decision's records are durable. */
     record Listed() implements AddOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -17,11 +16,7 @@ public sealed interface AddOutcome {
         }
     }
 
-    /**
-     * The owner's last transaction is decided and not yet complete: try again when it is.
-     *
-     * @param state where that transaction stands
-     */
+    /** The producer's previous transaction is still completing: retry afterwards. */
     record TryLater(TransactionState state) implements AddOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -30,9 +25,9 @@ public sealed interface AddOutcome {
     }
 
     /**
-     * The transaction has ended, by its owner or by another owner.
+     * The transaction was already ended, by this producer or a newer one.
      *
-     * @param current the id's current identity
+     * @param current the transactional id's current producer id and epoch
      */
     record Fenced(ProducerIdentity current) implements AddOutcome {
         @Override
@@ -42,10 +37,10 @@ public sealed interface AddOutcome {
     }
 
     /**
-     * The transaction was open for longer than its timeout and was aborted; nobody took the id over. An abort request succeeds
-     * and gives the identity with which to go on.
+     * The transaction timed out and was aborted, but the producer still owns the id. An abort request will succeed and
+     * return its next identity.
      *
-     * @param current the id's current identity
+     * @param current the transactional id's current producer id and epoch
      */
     record TimedOut(ProducerIdentity current) implements AddOutcome {
         @Override
@@ -54,11 +49,7 @@ public sealed interface AddOutcome {
         }
     }
 
-    /**
-     * The identity was never given, or its transactional id has expired.
-     *
-     * @param claimed the identity that the client gave
-     */
+    /** The claimed identity was never assigned, or its transactional id has expired. */
     record UnknownIdentity(ProducerIdentity claimed) implements AddOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -66,11 +57,7 @@ public sealed interface AddOutcome {
         }
     }
 
-    /**
-     * One method for each outcome.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R listed(Listed outcome);
 

@@ -3,13 +3,13 @@ package io.streamwright.log.embedded.coordinator;
 import java.time.Duration;
 
 /**
- * Limits of the coordinator. Immutable.
+ * Limits of the coordinator.
  *
- * @param maxTransactionTimeoutMs the longest transaction timeout that a client may ask for
- * @param idExpiryMs a transactional id without transaction is forgotten when it was not used for so long
+ * @param maxTransactionTimeoutMs the longest transaction timeout that a client may request
+ * @param idExpiryMs the idle time after which a transactional id without a transaction expires
  */
 public record CoordinatorLimits(long maxTransactionTimeoutMs, long idExpiryMs) {
-    /** Fifteen minutes and seven days, as a broker has them. */
+    /** Kafka's defaults: 15 minutes and 7 days. */
     public static final CoordinatorLimits DEFAULT = new CoordinatorLimits(
             Duration.ofMinutes(15).toMillis(), Duration.ofDays(7).toMillis());
 

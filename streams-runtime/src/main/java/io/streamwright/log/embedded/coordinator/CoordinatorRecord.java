@@ -3,14 +3,14 @@ package io.streamwright.log.embedded.coordinator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that changes the coordinator's state. Immutable.
+ * A change to the coordinator's state.
  *
- * <p>Each says all there is to know under its {@link #key}, so storage may keep only the latest of each key, and recovery may apply
- * those in any order.
+ * <p>Each record holds the full state for its {@link #key}, so storage may keep only the latest per key, and recovery
+ * may apply those in any order.
  */
 public sealed interface CoordinatorRecord {
 
-    /** Returns what the record replaces: the record stored before under the same key. */
+    /** Returns the storage key; a record replaces the previous one with the same key. */
     String key();
 
     /** Returns whether storage may drop the key altogether. */
@@ -18,14 +18,9 @@ public sealed interface CoordinatorRecord {
         return false;
     }
 
-    /** Calls the method for the kind that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
-    /**
-     * A transactional id is new or has changed.
-     *
-     * @param metadata what is known of it now
-     */
+    /** A transactional id was created or updated. */
     record IdUpdated(TransactionMetadata metadata) implements CoordinatorRecord {
         @Override
         public String key() {
@@ -38,11 +33,7 @@ public sealed interface CoordinatorRecord {
         }
     }
 
-    /**
-     * A transactional id was not used for long and is forgotten.
-     *
-     * @param transactionalId which
-     */
+    /** An idle transactional id expired. */
     record IdExpired(String transactionalId) implements CoordinatorRecord {
         @Override
         public String key() {
@@ -60,11 +51,7 @@ public sealed interface CoordinatorRecord {
         }
     }
 
-    /**
-     * Producer ids were given away.
-     *
-     * @param nextProducerId the lowest that was not
-     */
+    /** The producer ids below {@code nextProducerId} have been assigned. */
     record ProducerIdsAssigned(long nextProducerId) implements CoordinatorRecord {
         @Override
         public String key() {
@@ -77,11 +64,7 @@ public sealed interface CoordinatorRecord {
         }
     }
 
-    /**
-     * A coordinator took over.
-     *
-     * @param coordinatorEpoch its epoch, higher than any before
-     */
+    /** A coordinator started with a new, higher epoch. */
     record CoordinatorStarted(int coordinatorEpoch) implements CoordinatorRecord {
         @Override
         public String key() {
@@ -94,11 +77,7 @@ public sealed interface CoordinatorRecord {
         }
     }
 
-    /**
-     * One method for each kind.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R idUpdated(IdUpdated record);
 

@@ -16,11 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Turns the coordinator's records into bytes and back.
- *
- * <p>Immutable: holds nothing.
- */
+/** Encodes and decodes coordinator records. */
 public final class CoordinatorRecordCodec {
     private static final int VERSION = 1;
     private static final String WHAT = "transaction log record";
@@ -105,7 +101,8 @@ public final class CoordinatorRecordCodec {
     /**
      * Decodes a record.
      *
-     * @throws io.streamwright.log.embedded.protocol.UnreadableRecordException if the bytes are no record of a known version
+     * @throws io.streamwright.log.embedded.protocol.UnreadableRecordException if it is malformed or has an unknown
+     *     version
      */
     public static CoordinatorRecord decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes, WHAT, VERSION);

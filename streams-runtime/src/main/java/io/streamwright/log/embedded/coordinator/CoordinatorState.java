@@ -16,14 +16,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the coordinator knows, as its records say.
+ * The coordinator's in-memory state, built from its records.
  *
- * <p>Owner: the coordinator's loop. {@link #apply} is the only writer.
+ * <p>Confined to the coordinator's loop. Only {@link #apply} changes it.
  */
 final class CoordinatorState {
     private final NavigableMap<String, TransactionMetadata> byId = new TreeMap<>();
     private final Map<Long, String> idByProducer = new HashMap<>();
-    /** Ids in ONGOING, and ids in PREPARE, so that neither timeouts nor resends look at those that rest. */
+    /** Ongoing and prepared ids are indexed, so that timeout checks and resends need not scan idle ones. */
     private final Set<String> ongoing = new LinkedHashSet<>();
 
     private final Set<String> prepared = new LinkedHashSet<>();

@@ -3,16 +3,15 @@ package io.streamwright.log.embedded.coordinator;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import org.jspecify.annotations.Nullable;
 
-/** How the coordinator answered a request to end a transaction. Immutable. */
+/** The coordinator's response to a commit or abort request. */
 public sealed interface EndOutcome {
 
-    /** Calls the method for the case that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
     /**
-     * The transaction is decided as asked for, now or before. Decided is not yet visible: that takes until it is complete.
+     * The requested outcome was decided, now or earlier. It becomes visible when the transaction completes.
      *
-     * @param next the identity with which its owner goes on
+     * @param next the identity for the producer's next transaction
      */
     record Ended(ProducerIdentity next) implements EndOutcome {
         @Override
@@ -21,11 +20,7 @@ public sealed interface EndOutcome {
         }
     }
 
-    /**
-     * The owner's last transaction is decided and not yet complete: try again when it is.
-     *
-     * @param state where that transaction stands
-     */
+    /** The producer's previous transaction is still completing: retry afterwards. */
     record TryLater(TransactionState state) implements EndOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -34,9 +29,9 @@ public sealed interface EndOutcome {
     }
 
     /**
-     * The transaction was decided otherwise, by its owner or by another owner.
+     * The transaction was already ended differently, or by a newer producer.
      *
-     * @param current the id's current identity
+     * @param current the transactional id's current producer id and epoch
      */
     record Fenced(ProducerIdentity current) implements EndOutcome {
         @Override
@@ -46,10 +41,10 @@ public sealed interface EndOutcome {
     }
 
     /**
-     * A commit came after the transaction was aborted by its timeout; nobody took the id over. An abort request succeeds and
-     * gives the identity with which to go on.
+     * The commit arrived after the transaction timed out, but the producer still owns the id. An abort request will
+     * succeed and return its next identity.
      *
-     * @param current the id's current identity
+     * @param current the transactional id's current producer id and epoch
      */
     record TimedOut(ProducerIdentity current) implements EndOutcome {
         @Override
@@ -58,11 +53,7 @@ public sealed interface EndOutcome {
         }
     }
 
-    /**
-     * The identity was never given, or its transactional id has expired.
-     *
-     * @param claimed the identity that the client gave
-     */
+    /** The claimed identity was never assigned, or its transactional id has expired. */
     record UnknownIdentity(ProducerIdentity claimed) implements EndOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -70,11 +61,7 @@ public sealed interface EndOutcome {
         }
     }
 
-    /**
-     * One method for each outcome.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R ended(Ended outcome);
 

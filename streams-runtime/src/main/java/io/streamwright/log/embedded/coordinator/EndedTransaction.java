@@ -3,19 +3,17 @@ package io.streamwright.log.embedded.coordinator;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 
 /**
- * How the latest ended transaction of a transactional id ended, kept to answer a client that lost the reply. Immutable.
+ * The outcome of a transactional id's last ended transaction, kept for a client that retries after a lost response.
  *
- * @param dataEpoch epoch of its data
- * @param end how it ended
- * @param cause who ended it
+ * @param dataEpoch the producer epoch of the transaction's data
  */
 public record EndedTransaction(long dataEpoch, TransactionEnd end, Cause cause) {
 
     /** Who ended a transaction. Stored by name. */
     public enum Cause {
-        /** Its owner, by an end request or by opening the id anew under its known identity. */
+        /** Its producer, by a commit or abort, or by reopening the id with its existing identity. */
         OWNER,
-        /** The coordinator, as it was open for longer than its timeout. The owner stays the owner. */
+        /** The coordinator, after the transaction timeout. The producer keeps the id. */
         TIMEOUT,
         /** A new owner of the transactional id. */
         TAKEOVER

@@ -7,10 +7,8 @@ import io.streamwright.log.embedded.protocol.WriteMarkers;
 import java.util.List;
 
 /**
- * Makes the decision that ends a transaction: PREPARE with all participants, then their markers; or COMPLETE at once if there is
- * nobody to tell.
- *
- * <p>Immutable: holds nothing.
+ * Builds the decision that ends a transaction: a PREPARE record and markers for all participants, or immediate
+ * completion if there are none.
  */
 final class Endings {
     private Endings() {}

@@ -3,17 +3,12 @@ package io.streamwright.log.embedded.coordinator;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import org.jspecify.annotations.Nullable;
 
-/** How the coordinator answered a client that wants to own a transactional id. Immutable. */
+/** The coordinator's response to a request to open a transactional id. */
 public sealed interface InitOutcome {
 
-    /** Calls the method for the case that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
-    /**
-     * The client owns the id.
-     *
-     * @param producer its identity; nobody else was ever given it
-     */
+    /** The client now owns the id, under an identity that no other client has had. */
     record Opened(ProducerIdentity producer) implements InitOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -21,11 +16,7 @@ public sealed interface InitOutcome {
         }
     }
 
-    /**
-     * The id's last transaction is being ended (a broker says {@code CONCURRENT_TRANSACTIONS}): try again when it is.
-     *
-     * @param state where that transaction stands
-     */
+    /** The id's last transaction is still completing (Kafka's {@code CONCURRENT_TRANSACTIONS}): retry afterwards. */
     record TryLater(TransactionState state) implements InitOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -33,11 +24,7 @@ public sealed interface InitOutcome {
         }
     }
 
-    /**
-     * The known identity was replaced by another owner, or never given.
-     *
-     * @param claimed the identity that the client gave
-     */
+    /** The claimed identity was fenced by a newer producer, or was never assigned. */
     record Fenced(ProducerIdentity claimed) implements InitOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -45,12 +32,7 @@ public sealed interface InitOutcome {
         }
     }
 
-    /**
-     * The transaction timeout is not allowed.
-     *
-     * @param timeoutMs what was asked for
-     * @param maxTimeoutMs the longest allowed; the shortest is 1
-     */
+    /** The requested transaction timeout is not between 1 and {@code maxTimeoutMs}. */
     record InvalidTimeout(long timeoutMs, long maxTimeoutMs) implements InitOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -58,11 +40,7 @@ public sealed interface InitOutcome {
         }
     }
 
-    /**
-     * One method for each outcome.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R opened(Opened outcome);
 

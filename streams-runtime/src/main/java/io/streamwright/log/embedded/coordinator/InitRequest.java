@@ -4,12 +4,10 @@ import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client wants to own a transactional id. Immutable.
+ * A request to open a transactional id, like Kafka's InitProducerId.
  *
- * @param transactionalId which
- * @param timeoutMs how long its transactions may be ongoing
- * @param known the identity under which the client owned it before and means to go on (KIP-360); null to take it over from
- *     whoever owns it
+ * @param timeoutMs the transaction timeout
+ * @param known the client's existing identity, to continue as the same owner (KIP-360); null to fence the current owner
  */
 public record InitRequest(
         String transactionalId, long timeoutMs, @Nullable ProducerIdentity known) {

@@ -57,7 +57,7 @@ final class OwnershipRules {
                 && known.epoch() <= metadata.producer().epoch();
     }
 
-    /** Returns whether the owner shows an earlier identity: it lost the reply that gave the current one, or this is a late copy. */
+    /** Returns whether the owner sent an earlier identity, after a lost response or in a delayed duplicate. */
     private static boolean isRepeated(TransactionMetadata metadata, @Nullable ProducerIdentity known) {
         return known != null && known.epoch() < metadata.producer().epoch();
     }

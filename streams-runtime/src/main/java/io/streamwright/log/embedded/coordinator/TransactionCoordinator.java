@@ -18,14 +18,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Sees every transaction of every transactional id to its end (KIP-98, KIP-890).
+ * The state machine that drives every transaction to completion (KIP-98, KIP-890).
  *
- * <p>A transaction that was decided stays in the state until every participant has acknowledged, and nothing else removes it: no
- * refusal, no fail-over, no missing participant. {@link #undeliveredMarkers} is therefore all that has to be delivered, at any
- * time.
+ * <p>A decided transaction stays in the state until every participant has acknowledged its marker, despite rejections,
+ * failovers or unreachable participants. {@link #undeliveredMarkers} therefore always lists all outstanding markers.
  *
- * <p>Owner: one loop. A {@code decide} method changes nothing; {@link #apply} is the only writer, in operation and in recovery.
- * After recovery {@link #decideStart} comes first.
+ * <p>Confined to one loop. The {@code decide} methods change nothing; only {@link #apply} does, in normal operation and
+ * in recovery. Call {@link #decideStart} first after recovery. All times come from the log's clock.
  */
 public final class TransactionCoordinator {
     private final CoordinatorLimits limits;
@@ -33,7 +32,7 @@ public final class TransactionCoordinator {
     private final OwnershipRules ownership;
     private final TransactionRules transactions;
 
-    /** Makes a coordinator that knows nothing: apply what is stored, then start it. */
+    /** Creates an empty coordinator. Apply the stored records, then start it. */
     public TransactionCoordinator(CoordinatorLimits limits) {
         this.limits = limits;
         this.ownership = new OwnershipRules(state, limits);
@@ -41,9 +40,9 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Makes a record part of the state.
+     * Applies a record.
      *
-     * @throws IllegalStateException if it cannot follow what was applied before: the log is damaged, nothing was changed
+     * @throws IllegalStateException if it contradicts earlier records, meaning a corrupt log; the state is unchanged
      */
     public void apply(CoordinatorRecord record) {
         state.apply(record);
@@ -60,35 +59,21 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Decides who owns a transactional id from now on. A transaction that is ongoing is aborted first; the client tries again.
-     *
-     * @param request who asks
-     * @param nowMs the log's clock
+     * Decides a request to open a transactional id. An ongoing transaction is aborted first, and the client must retry.
      */
     public Decision<CoordinatorRecord, InitOutcome> decideInit(InitRequest request, long nowMs) {
         return ownership.decideInit(request, nowMs);
     }
 
-    /**
-     * Decides to list participants of the transaction whose data carries this identity; the first one begins it.
-     *
-     * @param producer identity of the transaction's data
-     * @param participants partitions and groups that are about to take part
-     * @param nowMs the log's clock
-     */
+    /** Decides to add partitions or groups to the producer's transaction, beginning it if necessary. */
     public Decision<CoordinatorRecord, AddOutcome> decideAdd(
             ProducerIdentity producer, Set<Participant> participants, long nowMs) {
         return transactions.decideAdd(producer, participants, nowMs);
     }
 
     /**
-     * Decides how the transaction ends whose data carries this identity. The epoch is raised even if nobody takes part: a copy of
-     * the request that arrives late would otherwise end the owner's next transaction. A client that knows it wrote nothing does
-     * not ask.
-     *
-     * @param producer identity of the transaction's data
-     * @param end how it shall end
-     * @param nowMs the log's clock
+     * Decides to commit or abort the producer's transaction. The epoch is bumped even without participants, or a
+     * delayed duplicate request would end the next transaction. Clients skip this request if they wrote nothing.
      */
     public Decision<CoordinatorRecord, EndOutcome> decideEnd(
             ProducerIdentity producer, TransactionEnd end, long nowMs) {
@@ -96,11 +81,8 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Decides what follows when participants have durably recorded the end of a transaction; the last ones complete it.
-     *
-     * @param transaction which
-     * @param participants who acknowledged; those that are not in its list, or did before, count for nothing
-     * @param nowMs the log's clock
+     * Handles participants' acknowledgements of a durable marker; the last one completes the transaction. Unknown
+     * participants and duplicates are ignored.
      */
     public Decision<CoordinatorRecord, AcknowledgeOutcome> decideAcknowledged(
             TransactionKey transaction, Collection<? extends Participant> participants, long nowMs) {
@@ -108,11 +90,10 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Returns what to do when a participant refused a marker. Nothing changes: what was decided is delivered until it is
+     * Returns how to proceed after a participant rejected a marker. The state is unchanged: markers are resent until
      * acknowledged.
      *
-     * @param transaction whose marker
-     * @param view what the participant said it knows
+     * @param view the state that the participant reported
      */
     public AcknowledgeOutcome afterRefusal(TransactionKey transaction, ParticipantView view) {
         if (view.coordinatorEpoch() > state.coordinatorEpoch()) {
@@ -122,36 +103,30 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Decides what follows when a participant does not exist any more: no transaction waits for it. To be called only with proof,
-     * that is when the topic's id has been removed from the list of topics; a partition that merely cannot be reached will come
-     * back. May be called again at any time.
+     * Decides to remove a deleted participant from all transactions. Call it only once the topic id has been removed
+     * from the topic list, never for a partition that is merely unreachable. Idempotent.
      *
-     * @param participant who was deleted
-     * @param nowMs the log's clock
-     * @return a decision whose outcome names the transactions that are complete by it
+     * @return a decision whose outcome lists the transactions that this completes
      */
     public Decision<CoordinatorRecord, List<TransactionKey>> decideDeleted(Participant participant, long nowMs) {
         return transactions.decideDeleted(participant, nowMs);
     }
 
     /**
-     * Decides to abort every transaction that is ongoing for longer than its timeout. One that began later than now began by a
-     * clock that was ahead: its age begins anew, so that it ends one timeout after the clock was set right, and not as much later
-     * as the clock was ahead.
+     * Decides to abort all timed-out transactions. A start time in the future is reset to now, so that setting the
+     * clock back delays the abort by at most one timeout.
      *
-     * @param nowMs the log's clock
-     * @return a decision whose outcome names the transactions
+     * @return a decision whose outcome lists the aborted transactions
      */
     public Decision<CoordinatorRecord, List<TransactionKey>> decideTimeouts(long nowMs) {
         return transactions.decideTimeouts(nowMs);
     }
 
     /**
-     * Decides to forget the transactional ids that have no transaction and were not used for long. The age of one that was used
-     * later than now, by a clock that was ahead, begins anew.
+     * Decides to expire idle transactional ids. A last-use time in the future, after the clock was set back, is reset
+     * to now.
      *
-     * @param nowMs the log's clock
-     * @return a decision whose outcome names the ids that will be forgotten
+     * @return a decision whose outcome lists the expired ids
      */
     public Decision<CoordinatorRecord, List<String>> decideExpireIds(long nowMs) {
         List<CoordinatorRecord> records = new ArrayList<>();
@@ -175,19 +150,18 @@ public final class TransactionCoordinator {
         return state.undelivered(state.coordinatorEpoch());
     }
 
-    /** Returns when the next ongoing transaction times out; empty if none is ongoing. Looks at each of them. */
+    /** Returns the earliest deadline by scanning all ongoing transactions; empty if there are none. */
     public OptionalLong nextDeadlineMs() {
         return state.ongoing().stream()
                 .mapToLong(TransactionMetadata::deadlineMs)
                 .min();
     }
 
-    /** Returns what is known of a transactional id. */
     public Optional<TransactionMetadata> find(String transactionalId) {
         return Optional.ofNullable(state.byId(transactionalId));
     }
 
-    /** Returns what is known of all transactional ids, sorted by id. */
+    /** Returns the metadata of all transactional ids, sorted by id. */
     public Collection<TransactionMetadata> all() {
         return state.all();
     }
@@ -196,7 +170,7 @@ public final class TransactionCoordinator {
         return state.coordinatorEpoch();
     }
 
-    /** Returns the lowest producer id that was never given. */
+    /** Returns the lowest unassigned producer id. */
     public long nextProducerId() {
         return state.nextProducerId();
     }

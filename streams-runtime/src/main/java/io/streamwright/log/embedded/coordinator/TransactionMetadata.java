@@ -11,17 +11,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything the coordinator knows about one transactional id. Immutable.
+ * The coordinator's state for one transactional id.
  *
- * @param transactionalId whose
- * @param producer current identity; while a transaction is ongoing, that of its data; once it is decided, the next one
- * @param ownerSinceEpoch first epoch of the present owner: every epoch from it up to the current one was given to that owner alone
- * @param timeoutMs how long a transaction may be ongoing
- * @param state where the latest transaction stands
- * @param participants who has to be told how it ends
- * @param ended how the latest decided transaction ended; null if there was none
- * @param sinceMs when the transaction began if it is ongoing, otherwise when the id was used last; if the clock was set back since,
- *     when that was noticed
+ * @param producer the current identity: that of the ongoing transaction's data, or the next one once the outcome is
+ *     decided
+ * @param ownerSinceEpoch the current owner's first epoch; all later epochs were also assigned to that owner
+ * @param timeoutMs the transaction timeout
+ * @param state the state of the latest transaction
+ * @param participants the partitions and groups that need its marker
+ * @param ended the outcome of the last decided transaction; null if there was none
+ * @param sinceMs the start of the ongoing transaction, otherwise the id's last use; reset if the clock moves back past
+ *     it
  */
 public record TransactionMetadata(
         String transactionalId,
@@ -43,11 +43,10 @@ public record TransactionMetadata(
     /**
      * The participants of a transaction.
      *
-     * @param all everyone ever listed, apart from partitions that were deleted
-     * @param unacknowledged those that have not acknowledged its end
+     * @param all all that were added, except deleted partitions
+     * @param unacknowledged those that have not acknowledged the marker
      */
     public record Participants(Set<Participant> all, Set<Participant> unacknowledged) {
-        /** Nobody. */
         public static final Participants NONE = new Participants(Set.of(), Set.of());
 
         public Participants {
@@ -131,12 +130,12 @@ public record TransactionMetadata(
         return with(state, rest, sinceMs);
     }
 
-    /** Returns whether the clock has been set back since: nothing can be said about the age, and nothing would fall due in time. */
+    /** Returns whether the clock has moved back past {@code sinceMs}, which would delay timeouts. */
     boolean isFromTheFuture(long nowMs) {
         return sinceMs > nowMs;
     }
 
-    /** Returns the metadata with an age that begins now. */
+    /** Returns a copy with {@code sinceMs} reset to now. */
     TransactionMetadata agingFrom(long nowMs) {
         return with(state, participants, nowMs);
     }

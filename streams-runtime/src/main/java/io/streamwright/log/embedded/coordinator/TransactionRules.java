@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides how a transaction goes on, from its first participant to its last acknowledgement (KIP-890).
+ * Decides a transaction's state transitions, from its first participant to the last acknowledgement (KIP-890).
  *
- * <p>Owner: the coordinator's loop. Reads the coordinator's state and never changes it.
+ * <p>Confined to the coordinator's loop. Only reads the coordinator's state.
  */
 final class TransactionRules {
     private final CoordinatorState state;
@@ -73,7 +73,7 @@ final class TransactionRules {
                 state, metadata, end, EndedTransaction.Cause.OWNER, nowMs, new EndOutcome.Ended(producer.next()));
     }
 
-    /** Answers a request about a transaction that was decided before: the same decision is a success, another one is not. */
+    /** Responds to a request for an already decided transaction, which succeeds only if the outcomes match. */
     private static EndOutcome answerLate(TransactionMetadata metadata, ProducerIdentity producer, TransactionEnd end) {
         EndedTransaction ended = metadata.ended();
         if (ended != null

@@ -3,9 +3,9 @@ package io.streamwright.log.embedded.coordinator;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Where the latest transaction of a transactional id stands. Stored by name. */
+/** The state of a transactional id's latest transaction. Stored by name. */
 public enum TransactionState {
-    /** Opened by an owner who has begun nothing. Left when a participant is added, by an end, or by expiry. */
+    /** Opened, with no transaction yet. Left when a participant is added, by an end request, or by expiry. */
     EMPTY,
     /** Data may be in the participants. Left by an end request, by a new owner or by the transaction timeout. */
     ONGOING,
@@ -17,7 +17,7 @@ public enum TransactionState {
     COMPLETE_COMMIT,
     /** Every participant knows of the abort. Left like {@link #EMPTY}. */
     COMPLETE_ABORT,
-    /** Not used for long, and forgotten. Never stored: its record removes the id. */
+    /** Expired. Never stored: its record removes the id. */
     DEAD;
 
     /** Returns the states that may follow. */
@@ -33,7 +33,7 @@ public enum TransactionState {
         };
     }
 
-    /** Returns whether a decision is durable that not every participant is known to know. */
+    /** Returns whether the outcome is decided but not yet acknowledged by all participants. */
     public boolean isPrepared() {
         return this == PREPARE_COMMIT || this == PREPARE_ABORT;
     }

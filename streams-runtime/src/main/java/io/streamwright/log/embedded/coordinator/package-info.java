@@ -1,8 +1,8 @@
 /**
- * The transaction coordinator: who owns a transactional id, which transaction is open, how it ends, and that it does (KIP-98,
+ * The transaction coordinator, which tracks transactional ids and drives their transactions to completion (KIP-98,
  * KIP-890).
  *
- * <p>Decides and applies, and does nothing else: no thread, clock, disk or randomness. One loop owns the coordinator. Uses {@code
+ * <p>A pure state machine without threads, clocks, I/O or randomness, confined to one loop. Uses {@code
  * log.embedded.protocol}.
  */
 @NullMarked

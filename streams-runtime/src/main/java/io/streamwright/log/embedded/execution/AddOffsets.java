@@ -10,14 +10,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds a group's offsets to a transaction. Nobody waits for the reply: a failure is noted in the transaction, which then cannot
- * commit.
+ * Adds a group's offsets to a transaction. There is no response: a failure is recorded in the transaction and prevents
+ * its commit.
  *
- * @param transaction whose offsets they are
- * @param groupId the group
- * @param member who consumed
- * @param sequence number of the request in its transaction and group, from 0
- * @param offsets next offset to be consumed, by partition
+ * @param sequence the request's number within its transaction and group, from 0
+ * @param offsets the next offset to consume, by partition
  */
 public record AddOffsets(
         WriterTransaction transaction,

@@ -10,20 +10,20 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds a batch to a transaction. Nobody waits for the reply: a failure is noted in the transaction, which then cannot commit.
+ * Appends a batch in a transaction. There is no response: a failure is recorded in the transaction and prevents its
+ * commit.
  *
- * @param transaction whose batch it is
- * @param key where to
- * @param batch sealed, and the log's from now on
+ * @param key the destination partition
+ * @param batch a sealed batch, owned by the log from now on
  */
 public record AppendBatch(WriterTransaction transaction, PartitionKey key, RecordBatch batch) implements LogRequest {
 
     @Override
     public void execute(ProtocolExecutor log) {
-        // A failed transaction is never committed: what comes after the failure would only be written to be aborted.
+        // A failed transaction never commits, so skip its remaining batches.
         KafkaException refused = transaction.failure() == null ? append(log) : null;
         if (refused != null) {
-            // Known before the round is written: an end of the same transaction may follow in this round.
+            // Record the failure now: the commit request may follow in this same round.
             transaction.fail(refused);
         }
         log.round().done(this);

@@ -7,22 +7,14 @@ import io.streamwright.log.embedded.protocol.TransactionEnd;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 
-/**
- * Ends a transaction.
- *
- * @param transaction which
- * @param end how
- * @param reply what it wrote, and the identity with which its writer goes on
- */
+/** Commits or aborts a transaction. */
 public record EndTransaction(WriterTransaction transaction, TransactionEnd end, CompletableFuture<Reply> reply)
         implements LogRequest {
 
     /**
-     * The transaction is durably ended, and visible if it was committed. Immutable.
+     * Sent once the outcome is durable and, for a commit, visible.
      *
-     * @param end how it was ended
-     * @param next the identity of its writer's next transaction
-     * @param result what it wrote
+     * @param next the identity for the writer's next transaction
      */
     public record Reply(TransactionEnd end, ProducerIdentity next, CommitResult result) {}
 

@@ -1,58 +1,63 @@
 package io.streamwright.log.embedded.execution;
 
 /**
- * Is told of every place on the way of a transaction where a fault matters.
+ * A hook for injecting faults at each critical step of a transaction.
  *
- * <p>Called by the log's loop. What it throws is a failure of the round; it may also end the process.
+ * <p>Called by the log's loop. It may throw, which fails the current round of the loop, or halt the process.
  */
 public interface FaultPoints {
-    /** Lets everything pass. */
+    /** Injects no faults. */
     FaultPoints NONE = point -> {};
 
-    /** The loop has come to a point. */
+    /** Called when the loop reaches a fault point. */
     void reached(FaultPoint point);
 
     /**
-     * A place on the way of a transaction where a test may let the process die. Those of a step come in the order in which a
-     * transaction passes them; then those of a write, which every step passes if steps are written one by one, and the round as a
-     * whole otherwise. "Stored" means that it survives the death of the process, "durable" that of the machine too.
+     * A point at which a test may crash the process. Protocol steps are listed first, in order. The points around a
+     * storage write follow; they are reached for each step if steps are written one by one, otherwise once per round.
+     * "Stored" data survives a process crash, and "durable" data also a machine crash.
      */
     enum FaultPoint {
-        /** A participant is in the transaction's list and holds nothing of it. The list is stored if steps are written one by one. */
+        /** A participant was added but has no data yet. The addition is stored if steps are written one by one. */
         AFTER_LISTING,
         /** The group holds offsets that wait for the transaction's end. They are stored if steps are written one by one. */
         AFTER_OFFSETS,
-        /** A transaction is about to be decided, by request, takeover or timeout. What it holds is stored if written one by one. */
+        /**
+         * A request, takeover or timeout is about to end a transaction. Its data is stored if steps are written one by
+         * one.
+         */
         BEFORE_PREPARE,
-        /** It is decided in memory; nothing of the decision is stored. */
+        /** The outcome is decided in memory but not stored. */
         PREPARE_DECIDED,
-        /** It is decided, and no participant was told. The decision is durable if steps are written one by one. */
+        /** The outcome is decided and no marker is delivered yet. Durable if steps are written one by one. */
         AFTER_PREPARE,
-        /** A participant has ended it in memory; the marker is not stored, those before it are if written one by one. */
+        /** A marker is applied in memory but not stored. Earlier ones are stored if steps are written one by one. */
         MARKER_DECIDED,
-        /** Some participants were told, others were not. Their markers are durable if steps are written one by one. */
+        /** Only some markers are delivered. They are durable if steps are written one by one. */
         BETWEEN_MARKERS,
-        /** All participants were told, and nobody has acknowledged. All markers are durable if steps are written one by one. */
+        /** All markers are delivered and none is acknowledged. They are durable if steps are written one by one. */
         BEFORE_COMPLETE,
-        /** Some have acknowledged, others have not. Durable; it is passed only if steps are written one by one. */
+        /** Only some acknowledgements are durable. Reached only if steps are written one by one. */
         BETWEEN_ACKNOWLEDGEMENTS,
         /** It is complete in memory; the last acknowledgement is not stored. */
         COMPLETE_DECIDED,
-        /** The transaction is complete, and nobody was told. Durable if steps are written one by one. */
+        /** The transaction is complete but the client has no response yet. Durable if steps are written one by one. */
         AFTER_COMPLETE,
-        /** A coordinator took over and has delivered nothing again. Its epoch is durable if steps are written one by one. */
+        /**
+         * A coordinator has started but not resent any marker. Its epoch is durable if steps are written one by one.
+         */
         AFTER_START,
         /** Batches or markers are about to be written. Nothing of this write is stored. */
         BEFORE_APPEND,
-        /** Something that somebody waits for is about to be written. Nothing of this write is stored. */
+        /** A synced write is about to start. None of it is stored. */
         BEFORE_SYNC,
-        /** It is written. All of it and of the writes before it is durable; no reader sees it. */
+        /** The synced write and all earlier ones are durable; readers cannot see it yet. */
         AFTER_SYNC,
         /** Batches or markers are stored, and not yet visible to anybody. They are durable if their write was synced. */
         AFTER_APPEND,
-        /** Everything that was asked for is durable and visible to readers; the clients do not know it yet. */
+        /** The requested changes are durable and visible, but no response has been sent. */
         BEFORE_REPLY,
-        /** Everything is durable, and the clients were told. */
+        /** The changes are durable and the responses have been sent. */
         AFTER_REPLY
     }
 }

@@ -9,11 +9,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Asks for a group's committed offsets.
+ * Requests a group's committed offsets.
  *
- * @param groupId the group
- * @param partitions which
- * @param reply the offsets; partitions without one are left out
+ * @param reply the offsets; partitions without one are omitted
  */
 public record FetchOffsets(
         String groupId, Set<TopicPartition> partitions, CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> reply)

@@ -7,16 +7,16 @@ import io.streamwright.log.embedded.read.PartitionVisibility;
 import io.streamwright.log.embedded.storage.PartitionKey;
 
 /**
- * A partition on this log: its protocol state, what is published of it, and when to write its next snapshot.
+ * A partition's protocol state, published view and snapshot schedule.
  *
- * <p>Owner: the log's loop.
+ * <p>Confined to the log's loop.
  */
 final class HostedPartition {
-    /** How much recovery has to read of a partition at most, apart from the last round. */
+    /** Bounds the batches that recovery replays per partition, apart from the last write. */
     private static final int BATCHES_PER_SNAPSHOT = 1000;
 
     private static final long BYTES_PER_SNAPSHOT = 16L << 20;
-    /** Storage is asked to drop batches only when so many offsets were given up, as each request costs later reads a little. */
+    /** The minimum number of trimmed offsets per range deletion, since each deletion slows later reads a little. */
     private static final long OFFSETS_PER_DROP = 10_000;
 
     private final PartitionState state;
@@ -49,7 +49,7 @@ final class HostedPartition {
         bytesSinceSnapshot += batch.sizeBytes();
     }
 
-    /** Asks for a snapshot with the next write: the state changed in a way that no batch tells. */
+    /** Forces a snapshot in the next write, for a change that cannot be recovered from batches. */
     void forceSnapshot() {
         snapshotForced = true;
     }
@@ -80,7 +80,7 @@ final class HostedPartition {
         droppedBeforeOffset = offset;
     }
 
-    /** Lets readers see what is written. */
+    /** Makes the written batches visible to readers. */
     void publish() {
         view.publish(visible(state));
     }

@@ -6,9 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what falls due by itself: aborts transactions that are open for too long, forgets ids and producers that nobody uses.
+ * Periodically aborts timed-out transactions and expires idle transactional ids and producers.
  *
- * <p>Owner: the log's loop.
+ * <p>Confined to the log's loop.
  */
 final class Housekeeping {
     /** How late a timeout may be noticed. */
@@ -29,7 +29,7 @@ final class Housekeeping {
 
     boolean isDue(long nowMs) {
         if (nowMs < lastLookMs) {
-            // The clock was set back: what was to be done then is due by the new time too.
+            // The clock moved back: reschedule the checks relative to the new time.
             nextTimeoutCheckMs = Math.min(nextTimeoutCheckMs, nowMs + TIMEOUT_CHECK_MS);
             nextExpiryCheckMs = Math.min(nextExpiryCheckMs, nowMs + EXPIRY_CHECK_MS);
         }

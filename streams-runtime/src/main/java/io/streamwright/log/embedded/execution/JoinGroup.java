@@ -6,18 +6,13 @@ import io.streamwright.log.embedded.group.JoinOutcome;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 
-/**
- * Makes somebody the member of a group.
- *
- * @param groupId the group
- * @param reply the member's id and generation
- */
+/** Joins a group as its only member. */
 public record JoinGroup(String groupId, CompletableFuture<GroupMember> reply) implements LogRequest {
 
     @Override
     public void execute(ProtocolExecutor log) {
         GroupState group = log.state().group(groupId);
-        // The coordinator's epoch is another at every opening of the log, the generation at every join.
+        // Unique, because the coordinator epoch changes whenever the log opens and the generation on every join.
         String memberId = groupId + "-" + log.state().coordinator().coordinatorEpoch() + "-" + (group.generation() + 1);
         JoinOutcome outcome = log.change(group, group.decideJoin(memberId));
         log.round().requireSync();

@@ -4,10 +4,8 @@ import io.streamwright.log.embedded.group.GroupState;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Ends a membership. Nobody waits for the reply; should it be lost, recovery ends the membership.
- *
- * @param groupId the group
- * @param memberId who leaves; without effect if that is not the member
+ * Removes a member from its group, if it is the current member. There is no response; if the write is lost, recovery
+ * removes the member.
  */
 public record LeaveGroup(String groupId, String memberId) implements LogRequest {
 
@@ -21,6 +19,6 @@ public record LeaveGroup(String groupId, String memberId) implements LogRequest 
 
     @Override
     public void fail(KafkaException failure) {
-        // The member was removed from the living ones before, so recovery finds it gone.
+        // The member is no longer in the set of live members, so recovery removes it.
     }
 }

@@ -3,15 +3,14 @@ package io.streamwright.log.embedded.execution;
 import io.streamwright.log.embedded.coordinator.CoordinatorLimits;
 
 /**
- * Limits of a log. Immutable.
+ * Limits of an embedded log.
  *
- * @param coordinator of transactions
- * @param tailCacheBytes how many bytes of recent batches are kept for readers
- * @param inFlightBytes how many bytes of requests may wait for the loop; senders wait beyond it
- * @param producerExpiryMs how long a partition remembers a producer that writes nothing
+ * @param tailCacheBytes the size of the cache of recent batches
+ * @param inFlightBytes the size of queued requests beyond which senders block
+ * @param producerExpiryMs how long a partition keeps the state of an idle producer
  */
 public record LogLimits(CoordinatorLimits coordinator, long tailCacheBytes, int inFlightBytes, long producerExpiryMs) {
-    /** What fits a program of some hundred megabytes. */
+    /** Defaults for an application with a few hundred megabytes of memory. */
     public static final LogLimits DEFAULT = new LogLimits(CoordinatorLimits.DEFAULT, 64L << 20, 16 << 20, 86_400_000L);
 
     public LogLimits {

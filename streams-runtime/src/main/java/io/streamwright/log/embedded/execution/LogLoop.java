@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loop of the log: takes the requests that wait, decides and applies them, and writes all of it at once. So all commits that
- * arrive while one write is under way share the next.
+ * The log's event loop. Each round executes all queued requests and stores their changes in one write, so commits that
+ * arrive during a write share the next one (group commit).
  *
- * <p>Owner: one thread calls {@link #step}. {@link #post} is for any other thread.
+ * <p>One thread calls {@link #step}; any thread may call {@link #post}.
  */
 public final class LogLoop {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogLoop.class);
@@ -38,7 +38,7 @@ public final class LogLoop {
     private final TailCache tail;
     private final Housekeeping housekeeping;
     private final Set<String> members = new HashSet<>();
-    /** Null before the first round and after a failed one: what is stored is the truth. */
+    /** Null before the first round and after a failed one, when it must be rebuilt from storage. */
     private @Nullable LogState state;
 
     private boolean storageFailed;
@@ -47,14 +47,11 @@ public final class LogLoop {
     private volatile boolean closed;
 
     /**
-     * Makes a loop that has read nothing yet.
+     * Creates a loop, which recovers its state in its first round.
      *
-     * @param storage what the log consists of; closed by {@link #close}
+     * @param storage closed by {@link #close}
      * @param topics where topics and partitions are published
-     * @param limits bounds
-     * @param steps how the ends of transactions are written
-     * @param faults told of every dangerous place
-     * @param wakeup called after each post, from the posting thread; makes the owner call {@link #step}
+     * @param wakeup called on the posting thread after each post; must make the owner call {@link #step}
      */
     public LogLoop(
             LogStorage storage,
@@ -95,7 +92,7 @@ public final class LogLoop {
         }
         mailbox.post(request);
         if (closed) {
-            // Closed between the two looks: nobody else may look at it. If the loop still did, its reply came first.
+            // Closed between the two checks, so the loop may never see the request. If it did, its response came first.
             request.fail(closedFailure());
         }
     }
@@ -117,7 +114,7 @@ public final class LogLoop {
      */
     public boolean step(long nowMs) {
         if (stepping) {
-            return false; // a reply has led to a request: the running step takes it in its next round
+            return false; // reentered from a response callback: the next round handles the request
         }
         owner.check();
         stepping = true;
@@ -154,7 +151,7 @@ public final class LogLoop {
             round.fail(failure);
             requests.subList(answered, requests.size()).forEach(request -> request.fail(failure));
             if (cause instanceof Error fatal) {
-                throw fatal; // the owner ends the loop, and nobody waits for a reply that never comes
+                throw fatal; // the owner closes the loop, so no client waits forever
             }
         } finally {
             room.release(requests.stream().mapToInt(this::unitsOf).sum());
@@ -175,7 +172,7 @@ public final class LogLoop {
         return new KafkaException("the log in " + storage.location() + " failed: " + cause.getMessage(), cause);
     }
 
-    /** Returns the state, built from what is stored if it was given up. */
+    /** Returns the state, recovering it from storage if necessary. */
     private LogState state(long nowMs) {
         LogState present = state;
         if (present != null) {
@@ -206,8 +203,8 @@ public final class LogLoop {
     }
 
     /**
-     * Writes what makes the next opening fast, closes storage and refuses all further requests; the last two also if the log can do
-     * nothing else any more. Owner only.
+     * Writes snapshots to speed up the next recovery. Then closes storage and rejects further requests, even if that
+     * write fails. Owning thread only.
      */
     public void close(long nowMs) {
         owner.check();

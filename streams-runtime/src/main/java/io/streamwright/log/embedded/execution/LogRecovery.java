@@ -29,10 +29,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Builds the state of the log from what is stored, and publishes it.
+ * Rebuilds the log's state from storage and publishes it.
  *
- * <p>Owner: the log's loop. It runs when the log is opened and after every failed write, so nothing may depend on the order in which
- * the tables were written.
+ * <p>Runs on the log's loop at startup and after every failed write, so it must not depend on the order in which tables
+ * were written.
  */
 final class LogRecovery {
     private final LogStorage storage;
@@ -45,10 +45,10 @@ final class LogRecovery {
     }
 
     /**
-     * Returns the state as storage says it is.
+     * Returns the recovered state.
      *
      * @throws org.apache.kafka.common.KafkaException if storage cannot be read
-     * @throws IllegalStateException if what it holds contradicts itself
+     * @throws IllegalStateException if the stored data is inconsistent
      */
     static LogState recover(LogStorage storage, PublishedTopics topics, CoordinatorLimits limits) {
         LogState state = new LogState(limits);
@@ -108,12 +108,11 @@ final class LogRecovery {
         return snapshot == null ? PartitionSnapshot.EMPTY : PartitionSnapshotCodec.decode(snapshot);
     }
 
-    /** Returns under which key of its table a partition's snapshot is stored. */
     static String snapshotKey(PartitionKey key) {
         return key.topicId() + "-" + key.partition();
     }
 
-    /** Readers and writers hold on to views, so those that exist stay. */
+    /** Existing views are reused, because readers and writers hold references to them. */
     private Optional<PartitionView> viewOf(PartitionKey key) {
         return topics.describe(key.topic()).map(spec -> topics.view(new TopicPartition(key.topic(), key.partition())));
     }

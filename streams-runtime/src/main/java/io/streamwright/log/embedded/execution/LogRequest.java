@@ -2,19 +2,18 @@ package io.streamwright.log.embedded.execution;
 
 import org.apache.kafka.common.KafkaException;
 
-/**
- * Something that a client asks of the log.
- *
- * <p>Immutable message, apart from the future with its reply, which the loop completes.
- */
+/** A client request to the log's loop. Immutable except for its response future, which the loop completes. */
 public interface LogRequest {
-    /** What a request counts for against the bytes in flight if it carries no records. */
+    /** The size charged against the in-flight limit for a request without records. */
     int SMALL_BYTES = 256;
 
-    /** Decides about it, applies the decision, and leaves the reply with the round. Loop only; in order of arrival. */
+    /** Executes the request and queues its response in the current round. Called by the loop, in arrival order. */
     void execute(ProtocolExecutor log);
 
-    /** Replies that the log could not do it: nothing was done, or it is not known. Loop only, or the sender once that has ended. */
+    /**
+     * Fails the request, which may or may not have taken effect. Called by the loop, or by the sender once the loop has
+     * stopped.
+     */
     void fail(KafkaException failure);
 
     /** Returns how many bytes it keeps in memory while it waits. */

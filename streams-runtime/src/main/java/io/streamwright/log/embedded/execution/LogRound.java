@@ -17,9 +17,10 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what the requests of one round change into one write; lets others see it, and replies, only when it is written.
+ * Collects the changes of one loop iteration into one write. Changes are published and responses sent only after that
+ * write.
  *
- * <p>Owner: the log's loop.
+ * <p>Confined to the log's loop.
  */
 final class LogRound {
     private final LogStorage storage;
@@ -37,7 +38,7 @@ final class LogRound {
         this.faults = faults;
     }
 
-    /** Adds a batch or marker that has its place in the partition already. */
+    /** Adds a batch or marker whose offset is already assigned. */
     void append(HostedPartition partition, RecordBatch batch) {
         write.append(partition.key(), batch);
         partition.count(batch);
@@ -45,15 +46,15 @@ final class LogRound {
         touched.add(partition);
     }
 
-    /** Adds the snapshot of a partition that changed in a way that no batch tells. */
+    /** Adds a partition snapshot, for a change that cannot be recovered from batches. */
     void snapshot(HostedPartition partition) {
         partition.forceSnapshot();
         touched.add(partition);
     }
 
     /**
-     * Drops the batches that lie as a whole before the start offset that an earlier round has published, if there are many. Readers
-     * do not know this round's start yet: what lies below it must still be found when the write is done and nothing is published.
+     * Deletes the batches entirely before the published start offset, once enough have accumulated. This round's new
+     * start offset cannot be used: readers may still read below it until it is published.
      */
     void dropTrimmed(HostedPartition partition) {
         if (!partition.isDropDue()) {
@@ -74,34 +75,25 @@ final class LogRound {
         return write;
     }
 
-    /** Says that somebody must not hear of the round before it would survive a crash of the machine. */
+    /** Requires the write to be synced before its results are exposed. */
     void requireSync() {
         syncRequired = true;
     }
 
-    /**
-     * Sends a reply when everything that was decided up to now is written.
-     *
-     * @param request whose reply it is; it is told if the write fails
-     * @param reply completes the request
-     */
+    /** Queues a response to be sent after the write. If the write fails, the request is failed instead. */
     void reply(LogRequest request, Runnable reply) {
         replies.add(new PendingReply(request, reply));
     }
 
-    /**
-     * Notes that a request is carried out whose client waits for no reply.
-     *
-     * @param request is told if the write fails
-     */
+    /** Registers a request that needs no response, so that it is failed if the write fails. */
     void done(LogRequest request) {
         replies.add(new PendingReply(request, null));
     }
 
     /**
-     * Writes what was collected since the last time, makes it visible and sends the replies.
+     * Writes and publishes the pending changes, then sends the responses.
      *
-     * @throws KafkaException if the write failed: nothing is visible and nobody has got a reply
+     * @throws KafkaException if the write failed; nothing was published or sent
      */
     void flush() {
         touched.stream().filter(HostedPartition::isSnapshotDue).forEach(this::addSnapshot);
@@ -158,7 +150,7 @@ final class LogRound {
         }
     }
 
-    /** Tells those who wait for a reply that the round failed. */
+    /** Fails all pending requests. */
     void fail(KafkaException failure) {
         for (PendingReply next = replies.poll(); next != null; next = replies.poll()) {
             next.request.fail(failure);
@@ -167,7 +159,7 @@ final class LogRound {
 
     private record Appended(HostedPartition partition, RecordBatch batch) {}
 
-    /** Null as reply if nobody waits for it. */
+    /** A pending request; {@code reply} is null if it needs no response. */
     private record PendingReply(
             LogRequest request, @Nullable Runnable reply) {}
 }

@@ -15,7 +15,7 @@ import java.util.Set;
 /**
  * All state machines of the log.
  *
- * <p>Owner: the log's loop, which gives it up after a failed write and builds it anew from what is stored.
+ * <p>Confined to the log's loop, which discards this object after a failed write and rebuilds it from storage.
  */
 final class LogState {
     private final TransactionCoordinator coordinator;
@@ -32,7 +32,7 @@ final class LogState {
         return coordinator;
     }
 
-    /** Returns a partition that exists: clients name it by its view, the coordinator by what was listed. */
+    /** Returns a partition, which must exist: ids come from published views or transaction participants. */
     HostedPartition partition(PartitionId id) {
         HostedPartition partition = partitions.get(id);
         if (partition == null) {
@@ -55,7 +55,7 @@ final class LogState {
         return topics.contains(name);
     }
 
-    /** Returns the group; one that nobody has used before is empty. */
+    /** Returns a group's state, creating it on first use. */
     GroupState group(String groupId) {
         return groups.computeIfAbsent(groupId, id -> new GroupState(new GroupId(id)));
     }

@@ -4,11 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Asks for nothing but a reply, which comes when what is stored was read.
- *
- * @param reply completes when the log is open
- */
+/** A no-op request whose response signals that recovery has finished. */
 public record OpenProbe(CompletableFuture<@Nullable Void> reply) implements LogRequest {
 
     @Override

@@ -6,12 +6,7 @@ import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 
-/**
- * Makes a writer the owner of a transactional id, and ends what an earlier owner left open.
- *
- * @param request who asks for what
- * @param reply the owner's identity
- */
+/** Opens a transactional id, ending any transaction that its previous owner left open. */
 public record OpenTransactionalId(InitRequest request, CompletableFuture<ProducerIdentity> reply)
         implements LogRequest {
 

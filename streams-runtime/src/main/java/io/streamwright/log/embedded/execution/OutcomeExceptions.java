@@ -26,12 +26,10 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each answer of the protocol the exception that a Kafka client throws for it; null for a success.
+ * Maps each protocol outcome to the exception that a Kafka client would throw, or to null for a success.
  *
- * <p>A transaction that its timeout ended is the one place where Kafka's own clients disagree with each other: here it can be aborted
- * and the writer goes on, so it is abortable.
- *
- * <p>Immutable: holds nothing.
+ * <p>Kafka's clients report a timed-out transaction inconsistently. Here the error is abortable, because the writer can
+ * abort and continue.
  */
 public final class OutcomeExceptions {
     private OutcomeExceptions() {}
@@ -105,11 +103,10 @@ public final class OutcomeExceptions {
         });
     }
 
-    /** The answer to a partition that was to join the transaction with its first batch. */
+    /** Maps the outcome of adding a partition to the transaction for its first batch. */
     public static @Nullable KafkaException ofFirstBatch(AddOutcome outcome, WriterTransaction transaction) {
         KafkaException failure = of(outcome, transaction);
-        // What a broker tells a producer that writes records under an old epoch (KIP-588), rather than that it is
-        // fenced.
+        // Like a broker, report a write with an old epoch as an invalid epoch rather than as fencing (KIP-588).
         return failure instanceof ProducerFencedException
                 ? new InvalidProducerEpochException(failure.getMessage())
                 : failure;
@@ -124,7 +121,7 @@ public final class OutcomeExceptions {
 
     // ---- writing offsets
 
-    /** The answer to a participant that was to join the transaction. */
+    /** Maps the outcome of adding a participant to the transaction. */
     public static @Nullable KafkaException of(AddOutcome outcome, WriterTransaction transaction) {
         return outcome.match(new AddOutcome.Cases<@Nullable KafkaException>() {
             @Override

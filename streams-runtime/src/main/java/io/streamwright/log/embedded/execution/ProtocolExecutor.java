@@ -30,12 +30,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies decisions to the state machines, adds their records to the round, and delivers markers.
+ * Applies decisions to the state machines, adds their records to the round's write, and delivers markers.
  *
- * <p>All participants are on this log, so a transaction that is decided is completed before the next request is looked at: no request
- * ever meets a decided transaction that is not complete, unless a failed write left one, which recovery completes.
+ * <p>All participants are local, so a decided transaction completes before the next request runs. Only a failed write
+ * can leave one incomplete, and recovery completes it.
  *
- * <p>Owner: the log's loop, for one round.
+ * <p>Used by the log's loop for one round.
  */
 public final class ProtocolExecutor {
     private final LogState state;
@@ -47,9 +47,9 @@ public final class ProtocolExecutor {
     private final long nowMs;
 
     /**
-     * Makes an executor for one round.
+     * Creates an executor for one round.
      *
-     * @param members ids of the group members that live in this process; outlives the state, which recovery builds anew
+     * @param members ids of the live group members in this process; unlike the state, kept across recoveries
      */
     ProtocolExecutor(
             LogState state,
@@ -88,7 +88,7 @@ public final class ProtocolExecutor {
         return nowMs;
     }
 
-    /** Takes over what is stored, delivers again what may not have arrived, and returns the coordinator epoch. */
+    /** Starts a new coordinator epoch, resends unacknowledged markers and returns the epoch. */
     int start() {
         Decision<CoordinatorRecord, Integer> decision = state.coordinator().decideStart();
         decision.records().forEach(this::apply);
@@ -98,7 +98,7 @@ public final class ProtocolExecutor {
         return decision.outcome();
     }
 
-    /** Carries out a decision of the coordinator, with everything that follows from it, and returns its outcome. */
+    /** Applies a coordinator decision, delivers its markers and returns its outcome. */
     <O> O coordinate(Decision<CoordinatorRecord, O> decision) {
         if (decision.effects().isEmpty()) {
             decision.records().forEach(this::apply);
@@ -177,20 +177,20 @@ public final class ProtocolExecutor {
         }
     }
 
-    /** Ends a step of a transaction's end, each of which must be durable before the next if they are not written together. */
+    /** Like {@link #storeStep}, for a step of a commit or abort, which must also be synced. */
     private void writeStep() {
         round.requireSync();
         storeStep();
     }
 
-    /** Ends a step that must be stored before the next, as a network would have it, if they are not written together. */
+    /** Flushes the current step if steps are written one by one, as they would be over a network. */
     private void storeStep() {
         if (steps == WriteSteps.ONE_BY_ONE) {
             round.flush();
         }
     }
 
-    /** Has a participant listed in the transaction whose data carries this identity, before the first of that data. */
+    /** Adds a participant to the producer's transaction; must precede the participant's first data. */
     AddOutcome list(ProducerIdentity producer, Participant participant) {
         Decision<CoordinatorRecord, AddOutcome> decision =
                 state.coordinator().decideAdd(producer, Set.of(participant), nowMs);
@@ -202,14 +202,13 @@ public final class ProtocolExecutor {
         return decision.outcome();
     }
 
-    /** Appends a batch to a partition, or says why not. */
     AppendOutcome append(HostedPartition partition, AppendRequest request, RecordBatch batch) {
         AppendOutcome outcome = change(partition, partition.state().decideAppend(request, nowMs), batch);
         storeStep();
         return outcome;
     }
 
-    /** Adds offsets to a group, which hold when their transaction is committed, or says why not. */
+    /** Adds pending offsets to a group; they take effect when the transaction commits. */
     TxnOffsetOutcome addOffsets(GroupState group, TxnOffsets request) {
         Decision<GroupRecord, TxnOffsetOutcome> decision = group.decideTxnOffsets(request, nowMs);
         change(group, decision);
@@ -221,9 +220,9 @@ public final class ProtocolExecutor {
     }
 
     /**
-     * Carries out a decision of a partition and returns its outcome.
+     * Applies a partition's decision and returns its outcome.
      *
-     * @param data the batch that was decided about; null if it was something else
+     * @param data the batch to append; null for other decisions
      */
     <O> O change(HostedPartition partition, Decision<PartitionRecord, O> decision, @Nullable RecordBatch data) {
         for (PartitionRecord record : decision.records()) {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A topic as it is stored. Immutable.
+ * A topic as it is stored.
  *
  * @param id identifies the topic within this log
  * @param uuid identifies it among all logs; {@link Uuid#ZERO_UUID} in a record that was stored without one

@@ -8,10 +8,10 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives up the records before an offset, of several partitions.
+ * Advances the log start offsets of partitions.
  *
- * @param offsets first offset to be kept, by partition
- * @param reply completes when nobody can read them any more
+ * @param offsets the first offset to keep, by partition
+ * @param reply completes when the earlier records are no longer readable
  */
 public record TrimPartitions(Map<PartitionKey, Long> offsets, CompletableFuture<@Nullable Void> reply)
         implements LogRequest {

@@ -12,9 +12,9 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction as its writer and the log's loop share it.
+ * The transaction state shared by a writer and the log's loop.
  *
- * <p>Thread-safe: the first failure is one atomic reference, set and read by both; the offsets are the loop's alone.
+ * <p>Both access the failure, which is atomic; only the loop accesses the offsets.
  */
 public final class WriterTransaction {
     private final String transactionalId;
@@ -22,12 +22,6 @@ public final class WriterTransaction {
     private final Map<TopicPartition, Long> nextOffsets = new HashMap<>();
     private final AtomicReference<@Nullable KafkaException> failure = new AtomicReference<>();
 
-    /**
-     * Makes a transaction without records.
-     *
-     * @param transactionalId names it in messages
-     * @param producer the identity that all its data carries
-     */
     public WriterTransaction(String transactionalId, ProducerIdentity producer) {
         this.transactionalId = transactionalId;
         this.producer = producer;
@@ -41,18 +35,18 @@ public final class WriterTransaction {
         return producer;
     }
 
-    /** Returns why the transaction cannot be committed; null if nothing is known against it. */
+    /** Returns the failure that prevents a commit; null if there is none so far. */
     public @Nullable KafkaException failure() {
         return failure.get();
     }
 
-    /** Notes that something of the transaction is not in the log. Of several failures the first counts. Loop only. */
+    /** Records a failed write; the first failure is kept. Loop only. */
     void fail(KafkaException cause) {
-        // Trying again cannot help any more: later parts were sent and refused since. Abort and write it all anew.
+        // Later requests may have been dropped since, so a retry cannot help: abort and redo the transaction.
         failure.compareAndSet(null, cause instanceof RetriableException ? incomplete(cause) : cause);
     }
 
-    /** Notes that something of the transaction may not have reached the log. Of several failures the first counts. Writer only. */
+    /** Records that a request may not have reached the log; the first failure is kept. Writer only. */
     public void failUnsent(Throwable cause) {
         failure.compareAndSet(null, incomplete(cause));
     }

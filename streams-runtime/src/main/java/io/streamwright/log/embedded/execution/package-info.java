@@ -1,8 +1,9 @@
 /**
- * Carries out what the protocol decides: the log's loop, its requests, and rounds that each are one write.
+ * The embedded log's event loop, which executes requests and stores their changes in one write per round.
  *
- * <p>One loop owns the state machines of {@code log.embedded.coordinator}, {@code .partition} and {@code .group}; requests reach it as
- * messages from any thread. Uses these, {@code log.embedded.storage}, {@code .batch} and {@code .read}, to which it publishes.
+ * <p>The loop owns the state machines of {@code log.embedded.coordinator}, {@code .partition} and {@code .group}, and
+ * accepts requests from any thread. It also uses {@code log.embedded.storage} and {@code .batch}, and publishes to
+ * {@code .read}.
  */
 @NullMarked
 package io.streamwright.log.embedded.execution;

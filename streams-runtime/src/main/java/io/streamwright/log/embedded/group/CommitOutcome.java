@@ -2,10 +2,9 @@ package io.streamwright.log.embedded.group;
 
 import org.jspecify.annotations.Nullable;
 
-/** How a group answered offsets that are committed outside of a transaction. Immutable. */
+/** A group's response to a non-transactional offset commit. */
 public sealed interface CommitOutcome {
 
-    /** Calls the method for the case that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
     /** The offsets are committed. */
@@ -17,9 +16,9 @@ public sealed interface CommitOutcome {
     }
 
     /**
-     * Whoever commits is not the group's member; a tool may commit only while the group has none.
+     * The committer is not the group's member. A tool may commit only while the group is empty.
      *
-     * @param memberId who that was; empty for a tool
+     * @param memberId the committer's id; empty for a tool
      */
     record UnknownMember(String memberId) implements CommitOutcome {
         @Override
@@ -28,12 +27,7 @@ public sealed interface CommitOutcome {
         }
     }
 
-    /**
-     * The member's generation is over.
-     *
-     * @param generation the member's
-     * @param currentGeneration the group's
-     */
+    /** The member's generation is not the group's current one. */
     record IllegalGeneration(int generation, int currentGeneration) implements CommitOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -41,11 +35,7 @@ public sealed interface CommitOutcome {
         }
     }
 
-    /**
-     * One method for each outcome.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R committed(Committed outcome);
 

@@ -6,10 +6,9 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** How a group answered the question for its committed offsets. Immutable. */
+/** A group's response to a request for its committed offsets. */
 public sealed interface FetchOutcome {
 
-    /** Calls the method for the case that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
     /**
@@ -28,11 +27,7 @@ public sealed interface FetchOutcome {
         }
     }
 
-    /**
-     * A transaction that is not known to have ended may change some: try again when it has.
-     *
-     * @param partitions which of those asked for
-     */
+    /** These requested partitions have offsets in a pending transaction: retry after it ends. */
     record Unstable(Set<TopicPartition> partitions) implements FetchOutcome {
         public Unstable {
             partitions = Set.copyOf(partitions);
@@ -44,11 +39,7 @@ public sealed interface FetchOutcome {
         }
     }
 
-    /**
-     * One method for each outcome.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R offsets(Offsets outcome);
 

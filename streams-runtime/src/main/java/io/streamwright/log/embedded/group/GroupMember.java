@@ -1,13 +1,13 @@
 package io.streamwright.log.embedded.group;
 
 /**
- * Who commits offsets. Immutable.
+ * Identifies the committer of offsets.
  *
- * @param memberId the member's id; empty for a tool that is no member
- * @param generation in which it is a member; -1 for a tool
+ * @param memberId the member id; empty for a non-member
+ * @param generation the member's generation; -1 for a non-member
  */
 public record GroupMember(String memberId, int generation) {
-    /** Somebody who is no member, such as a tool. */
+    /** A non-member, such as a tool. */
     public static final GroupMember NONE = new GroupMember("", -1);
 
     public GroupMember {

@@ -107,7 +107,7 @@ final class GroupOffsets {
         return Decision.write(records, new MarkerOutcome.Ended());
     }
 
-    /** Returns the records of those pending offsets after which nothing else was written and decided (KAFKA-5247). */
+    /** Returns records for the pending offsets that no later committed write has superseded (KAFKA-5247). */
     private List<OffsetCommitted> winners(Map<TopicPartition, WrittenOffset> pending) {
         return pending.entrySet().stream()
                 .filter(entry -> {
@@ -209,7 +209,7 @@ final class GroupOffsets {
         }
     }
 
-    // ---- questions
+    // ---- queries
 
     FetchOutcome fetch(Set<TopicPartition> partitions) {
         Set<TopicPartition> unstable = new HashSet<>();

@@ -6,17 +6,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that changes a group's state. Immutable.
+ * A change to a group's state.
  *
- * <p>Each says all there is to know under its {@link #key}, so storage may keep only the latest of each key, and recovery may apply
- * those in any order.
+ * <p>Each record holds the full state for its {@link #key}, so storage may keep only the latest per key, and recovery
+ * may apply those in any order.
  */
 public sealed interface GroupRecord {
 
-    /** Returns whose it is. */
     String groupId();
 
-    /** Returns what the record replaces: the record stored before under the same key, of whichever group. */
+    /** Returns the storage key, unique across groups; a record replaces the previous one with the same key. */
     String key();
 
     /** Returns whether storage may drop the key altogether. */
@@ -24,14 +23,12 @@ public sealed interface GroupRecord {
         return false;
     }
 
-    /** Calls the method for the kind that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
     /**
-     * A member joined, which began the generation, or left.
+     * A member joined, starting a new generation, or left.
      *
-     * @param generation the current generation
-     * @param memberId its member; null if nobody is
+     * @param memberId the current member; null if the group is empty
      */
     record MembershipChanged(
             String groupId, int generation, @Nullable String memberId) implements GroupRecord {
@@ -46,11 +43,7 @@ public sealed interface GroupRecord {
         }
     }
 
-    /**
-     * A newer coordinator was heard of.
-     *
-     * @param coordinatorEpoch its epoch
-     */
+    /** A higher coordinator epoch was seen. */
     record CoordinatorSeen(String groupId, int coordinatorEpoch) implements GroupRecord {
         @Override
         public String key() {
@@ -63,12 +56,7 @@ public sealed interface GroupRecord {
         }
     }
 
-    /**
-     * An offset is committed.
-     *
-     * @param partition which
-     * @param committed offset and metadata, with the place in the order of writing
-     */
+    /** An offset was committed. */
     record OffsetCommitted(String groupId, TopicPartition partition, WrittenOffset committed) implements GroupRecord {
         @Override
         public String key() {
@@ -81,11 +69,7 @@ public sealed interface GroupRecord {
         }
     }
 
-    /**
-     * An offset is gone.
-     *
-     * @param partition which
-     */
+    /** A committed offset was deleted. */
     record OffsetRemoved(String groupId, TopicPartition partition) implements GroupRecord {
         @Override
         public String key() {
@@ -103,11 +87,7 @@ public sealed interface GroupRecord {
         }
     }
 
-    /**
-     * A producer added offsets to its transaction, or the transaction ended.
-     *
-     * @param producer what is known of it now
-     */
+    /** A producer added offsets to its transaction, or the transaction ended. */
     record ProducerUpdated(String groupId, GroupProducer producer) implements GroupRecord {
         @Override
         public String key() {
@@ -121,11 +101,10 @@ public sealed interface GroupRecord {
     }
 
     /**
-     * A producer without a transaction committed by a clock that was ahead, and begins to be idle.
+     * Resets an idle producer's last write time after the clock moved back past it.
      *
-     * @param producerId which
      * @param epoch the lowest epoch that may add offsets
-     * @param sinceMs when its last write counts as of
+     * @param sinceMs the new last write time
      */
     record ProducerIdle(String groupId, long producerId, long epoch, long sinceMs) implements GroupRecord {
         @Override
@@ -139,11 +118,7 @@ public sealed interface GroupRecord {
         }
     }
 
-    /**
-     * A producer that committed nothing for long was forgotten.
-     *
-     * @param producerId which
-     */
+    /** An idle producer's state expired. */
     record ProducerExpired(String groupId, long producerId) implements GroupRecord {
         @Override
         public String key() {
@@ -162,22 +137,20 @@ public sealed interface GroupRecord {
     }
 
     /**
-     * An offset with its place in the order of writing: of two that are decided, the one written later holds.
+     * An offset with its write order: of two committed offsets, the one written later wins.
      *
-     * @param offset the offset and its metadata
-     * @param position rises with every write to the group
+     * @param position increases with every write to the group
      */
     record WrittenOffset(OffsetAndMetadata offset, long position) {}
 
     /**
-     * What a group remembers of a producer.
+     * A group's state for one producer.
      *
-     * @param producerId which
-     * @param epoch the lowest epoch that may add offsets; data epoch of the open transaction if one is open
+     * @param epoch the lowest epoch that may add offsets; the open transaction's epoch, if there is one
      * @param isOpen whether a transaction is open
-     * @param nextSequence number of the next request of that epoch
-     * @param pending offsets of the open transaction
-     * @param lastWriteMs when it last added offsets or its transaction ended
+     * @param nextSequence the expected number of the next request in that epoch
+     * @param pending the open transaction's offsets
+     * @param lastWriteMs when it last added offsets or ended a transaction
      */
     record GroupProducer(
             long producerId,
@@ -195,11 +168,7 @@ public sealed interface GroupRecord {
         }
     }
 
-    /**
-     * One method for each kind.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R membershipChanged(MembershipChanged record);
 

@@ -17,11 +17,7 @@ import java.util.Optional;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Turns a group's records into bytes and back.
- *
- * <p>Immutable: holds nothing.
- */
+/** Encodes and decodes group records. */
 public final class GroupRecordCodec {
     private static final int VERSION = 1;
     private static final String WHAT = "group record";
@@ -125,7 +121,8 @@ public final class GroupRecordCodec {
     /**
      * Decodes a record.
      *
-     * @throws io.streamwright.log.embedded.protocol.UnreadableRecordException if the bytes are no record of a known version
+     * @throws io.streamwright.log.embedded.protocol.UnreadableRecordException if it is malformed or has an unknown
+     *     version
      */
     public static GroupRecord decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes, WHAT, VERSION);

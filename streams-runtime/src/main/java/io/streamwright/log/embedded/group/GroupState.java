@@ -21,11 +21,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol of one group: one member at a time, offsets fenced by its generation, offsets that wait for their transaction.
+ * The state machine of a single-member group, whose offset commits are fenced by generation.
  *
- * <p>A group takes part in a transaction like a partition: it is listed before its first offset and acknowledges the marker.
+ * <p>A group takes part in a transaction like a partition: it is added before its first offset and acknowledges the
+ * marker.
  *
- * <p>Owner: one loop. A {@code decide} method changes nothing; {@link #apply} is the only writer, in operation and in recovery.
+ * <p>Confined to one loop. The {@code decide} methods change nothing; only {@link #apply} does, in normal operation and
+ * in recovery. All times come from the log's clock.
  */
 public final class GroupState {
     private final GroupId id;
@@ -33,7 +35,7 @@ public final class GroupState {
     private int generation;
     private @Nullable String memberId;
 
-    /** Makes the state of a group without member and offsets: apply what is stored of it. */
+    /** Creates an empty group, to which stored records can be applied. */
     public GroupState(GroupId id) {
         this.id = id;
         this.offsets = new GroupOffsets(id.name());
@@ -42,9 +44,9 @@ public final class GroupState {
     // ---- membership
 
     /**
-     * Decides about somebody who wants to be the member. A member that joins again begins a new generation too.
+     * Decides a join request. A rejoin also starts a new generation.
      *
-     * @param newMemberId who asks; not empty, and never used by anybody else
+     * @param newMemberId not empty, and never used by another member
      */
     public Decision<GroupRecord, JoinOutcome> decideJoin(String newMemberId) {
         if (newMemberId.isEmpty()) {
@@ -60,10 +62,9 @@ public final class GroupState {
     }
 
     /**
-     * Decides that a member has left, or is gone with the process it lived in.
+     * Decides to remove a member that left or whose process ended.
      *
-     * @param leavingMemberId who
-     * @return a decision whose outcome is whether that was the member; if not, nothing changes
+     * @return a decision whose outcome is whether it was the current member; if not, nothing changes
      */
     public Decision<GroupRecord, Boolean> decideLeave(String leavingMemberId) {
         return leavingMemberId.equals(memberId)
@@ -73,12 +74,7 @@ public final class GroupState {
 
     // ---- offsets
 
-    /**
-     * Decides about offsets that a producer adds to its transaction.
-     *
-     * @param request the offsets
-     * @param nowMs the log's clock
-     */
+    /** Decides whether to accept a transactional offset commit. */
     public Decision<GroupRecord, TxnOffsetOutcome> decideTxnOffsets(TxnOffsets request, long nowMs) {
         GroupMember member = request.member();
         if (!member.equals(GroupMember.NONE)) {
@@ -93,10 +89,10 @@ public final class GroupState {
     }
 
     /**
-     * Decides about offsets that are committed outside of a transaction.
+     * Decides whether to accept a non-transactional offset commit.
      *
-     * @param member who commits; {@link GroupMember#NONE} for a tool
-     * @param committed next offset to be consumed, by partition
+     * @param member the committer; {@link GroupMember#NONE} for a tool
+     * @param committed the next offset to consume, by partition
      */
     public Decision<GroupRecord, CommitOutcome> decideCommit(
             GroupMember member, Map<TopicPartition, OffsetAndMetadata> committed) {
@@ -110,12 +106,7 @@ public final class GroupState {
         return Decision.write(offsets.commitRecords(committed), new CommitOutcome.Committed());
     }
 
-    /**
-     * Decides about the end of a transaction: its offsets are committed, unless others were written later, or dropped.
-     *
-     * @param marker the end
-     * @param nowMs the log's clock
-     */
+    /** Decides a marker's effect: a commit applies pending offsets unless superseded, and an abort drops them. */
     public Decision<GroupRecord, MarkerOutcome> decideMarker(EndMarker marker, long nowMs) {
         return offsets.decideMarker(marker, nowMs);
     }
@@ -130,12 +121,10 @@ public final class GroupState {
     }
 
     /**
-     * Decides to forget producers without a transaction that added nothing for long. One that did so later than now, by a clock
-     * that was ahead, is idle from now on.
+     * Decides to expire producers that have no transaction and were idle for {@code expiryMs}. A last write time in the
+     * future is reset to now.
      *
-     * @param nowMs the log's clock
-     * @param expiryMs how long a producer is remembered
-     * @return a decision whose outcome is how many will be forgotten
+     * @return a decision whose outcome is the number of expired producers
      */
     public Decision<GroupRecord, Integer> decideExpireProducers(long nowMs, long expiryMs) {
         return offsets.decideExpireProducers(nowMs, expiryMs);
@@ -144,9 +133,9 @@ public final class GroupState {
     // ---- state
 
     /**
-     * Makes a record part of the state.
+     * Applies a record.
      *
-     * @throws IllegalStateException if it cannot follow what was applied before: the log is damaged, nothing was changed
+     * @throws IllegalStateException if it contradicts earlier records, meaning a corrupt log; the state is unchanged
      */
     public void apply(GroupRecord record) {
         if (!record.groupId().equals(id.name())) {
@@ -206,7 +195,7 @@ public final class GroupState {
         memberId = changed.memberId();
     }
 
-    // ---- questions
+    // ---- queries
 
     public GroupId id() {
         return id;
@@ -236,7 +225,7 @@ public final class GroupState {
         return offsets.isOpen(producer);
     }
 
-    /** Returns what is known of each producer, by rising producer id. */
+    /** Returns the producer states, sorted by producer id. */
     public List<GroupRecord.GroupProducer> producers() {
         return offsets.producers();
     }

@@ -2,10 +2,9 @@ package io.streamwright.log.embedded.group;
 
 import org.jspecify.annotations.Nullable;
 
-/** How a group answered somebody who wants to be its member. Immutable. */
+/** A group's response to a join request. */
 public sealed interface JoinOutcome {
 
-    /** Calls the method for the case that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
     /**
@@ -20,11 +19,7 @@ public sealed interface JoinOutcome {
         }
     }
 
-    /**
-     * Somebody else is the member, and there can be one.
-     *
-     * @param memberId who that is
-     */
+    /** The group already has its one member, {@code memberId}. */
     record Full(String memberId) implements JoinOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -32,11 +27,7 @@ public sealed interface JoinOutcome {
         }
     }
 
-    /**
-     * One method for each outcome.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R joined(Joined outcome);
 

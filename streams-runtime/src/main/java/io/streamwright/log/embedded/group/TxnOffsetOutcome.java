@@ -3,13 +3,12 @@ package io.streamwright.log.embedded.group;
 import io.streamwright.log.embedded.protocol.ParticipantView;
 import org.jspecify.annotations.Nullable;
 
-/** How a group answered offsets that were added to a transaction. Immutable. */
+/** A group's response to a transactional offset commit. */
 public sealed interface TxnOffsetOutcome {
 
-    /** Calls the method for the case that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
-    /** The offsets hold once the transaction commits; also the answer to a late copy of a request, which changes nothing. */
+    /** The offsets take effect when the transaction commits. Also returned for a duplicate, which changes nothing. */
     record Accepted() implements TxnOffsetOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -17,11 +16,7 @@ public sealed interface TxnOffsetOutcome {
         }
     }
 
-    /**
-     * Whoever consumed is not the group's member.
-     *
-     * @param memberId who that was
-     */
+    /** The consumer is not the group's member. */
     record UnknownMember(String memberId) implements TxnOffsetOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -29,12 +24,7 @@ public sealed interface TxnOffsetOutcome {
         }
     }
 
-    /**
-     * The member's generation is over.
-     *
-     * @param generation the member's
-     * @param currentGeneration the group's
-     */
+    /** The member's generation is not the group's current one. */
     record IllegalGeneration(int generation, int currentGeneration) implements TxnOffsetOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -42,11 +32,7 @@ public sealed interface TxnOffsetOutcome {
         }
     }
 
-    /**
-     * A request before this one is missing.
-     *
-     * @param expectedSequence the number that would have been taken
-     */
+    /** An earlier request is missing. */
     record OutOfOrder(int expectedSequence) implements TxnOffsetOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -54,11 +40,7 @@ public sealed interface TxnOffsetOutcome {
         }
     }
 
-    /**
-     * The producer's transaction was ended, or somebody else took its id over.
-     *
-     * @param view what the group knows
-     */
+    /** The transaction has ended, or a newer producer owns the transactional id. */
     record Fenced(ParticipantView view) implements TxnOffsetOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -66,11 +48,7 @@ public sealed interface TxnOffsetOutcome {
         }
     }
 
-    /**
-     * An older transaction of the producer is open here. It ends when its marker arrives: try again.
-     *
-     * @param view what the group knows
-     */
+    /** The producer's previous transaction is still open in this group: retry after its marker arrives. */
     record OtherTransactionOpen(ParticipantView view) implements TxnOffsetOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -78,7 +56,7 @@ public sealed interface TxnOffsetOutcome {
         }
     }
 
-    /** It would begin the transaction here: the coordinator must list the group first. */
+    /** The coordinator must first add the group to the transaction. */
     record NotListed() implements TxnOffsetOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -86,11 +64,7 @@ public sealed interface TxnOffsetOutcome {
         }
     }
 
-    /**
-     * One method for each outcome.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R accepted(Accepted outcome);
 

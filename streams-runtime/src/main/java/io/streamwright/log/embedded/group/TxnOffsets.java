@@ -6,15 +6,15 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Consumed offsets that a producer adds to its transaction (KIP-447). Immutable.
+ * Consumed offsets that a producer adds to its transaction (KIP-447).
  *
- * @param member who consumed; checked against the group's generation
- * @param producer names the transaction
- * @param sequence the producer's number for this request, counted from 0 in each transaction and group, so that a late copy of an
- *     earlier request cannot set offsets back
- * @param offsets next offset to be consumed, by partition
- * @param listed whether the coordinator has just said that this group is in the transaction's durable list; may be false if
- *     {@link GroupState#isOpen} says that the transaction is open here already
+ * @param member the consumer, checked against the group's generation
+ * @param producer identifies the transaction
+ * @param sequence the request's number, from 0 in each transaction and group, so that a delayed duplicate cannot rewind
+ *     offsets
+ * @param offsets the next offset to consume, by partition
+ * @param listed whether the coordinator has just confirmed that the group is durably added to the transaction; may be
+ *     false if {@link GroupState#isOpen} is true
  */
 public record TxnOffsets(
         GroupMember member,

@@ -1,7 +1,7 @@
 /**
- * The protocol of one group: who its member is, which offsets it has committed, which are part of undecided transactions (KIP-447).
+ * The group protocol: membership, committed offsets and pending transactional offsets (KIP-447).
  *
- * <p>Decides and applies, and does nothing else: no thread, clock, disk or randomness. One loop owns each group. Uses {@code
+ * <p>A pure state machine without threads, clocks, I/O or randomness, confined to one loop. Uses {@code
  * log.embedded.protocol}.
  */
 @NullMarked

@@ -8,17 +8,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The aborted transactions of one partition, in the order of their markers.
+ * The aborted transactions of one partition, in marker order.
  *
- * <p>Immutable: readers on other threads may keep it. As a key names one transaction for ever, a batch is aborted if and only if
- * its producer id and epoch are in here.
+ * <p>Immutable, so readers on other threads may keep it. Transaction keys are never reused, so a batch is aborted if
+ * and only if the index contains its producer id and epoch.
  */
 public final class AbortedIndex {
-    /** Without any transaction. */
     public static final AbortedIndex EMPTY = of(List.of());
 
     private final Map<TransactionKey, AbortedTransaction> older;
-    /** Those behind the older ones, about the square root of their number: when one is added, only these are copied. */
+    /** The newest entries, up to about the square root of the total. Most additions copy only this map. */
     private final Map<TransactionKey, AbortedTransaction> recent;
 
     private AbortedIndex(

@@ -3,17 +3,12 @@ package io.streamwright.log.embedded.partition;
 import io.streamwright.log.embedded.protocol.ParticipantView;
 import org.jspecify.annotations.Nullable;
 
-/** How a partition answered an append. Immutable. */
+/** A partition's response to an append. */
 public sealed interface AppendOutcome {
 
-    /** Calls the method for the case that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
-    /**
-     * The batch gets its place.
-     *
-     * @param baseOffset offset of its first record
-     */
+    /** The batch is appended at {@code baseOffset}. */
     record Appended(long baseOffset) implements AppendOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -33,11 +28,7 @@ public sealed interface AppendOutcome {
         }
     }
 
-    /**
-     * A batch before this one is missing, or this one is older than those remembered.
-     *
-     * @param expectedSequence the base sequence that would have been taken
-     */
+    /** An earlier batch is missing, or this one is too old to be recognized as a duplicate. */
     record OutOfOrder(int expectedSequence) implements AppendOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -45,11 +36,7 @@ public sealed interface AppendOutcome {
         }
     }
 
-    /**
-     * The producer's transaction was ended, or somebody else took its id over.
-     *
-     * @param view what the partition knows
-     */
+    /** The transaction has ended, or a newer producer owns the transactional id. */
     record Fenced(ParticipantView view) implements AppendOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -57,11 +44,7 @@ public sealed interface AppendOutcome {
         }
     }
 
-    /**
-     * An older transaction of the producer is open here, which new data must not join. It ends when its marker arrives: try again.
-     *
-     * @param view what the partition knows
-     */
+    /** The producer's previous transaction is still open in this partition: retry after its marker arrives. */
     record OtherTransactionOpen(ParticipantView view) implements AppendOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -69,7 +52,7 @@ public sealed interface AppendOutcome {
         }
     }
 
-    /** It would begin the transaction here: the coordinator must list the partition first. */
+    /** The coordinator must first add the partition to the transaction. */
     record NotListed() implements AppendOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -77,11 +60,7 @@ public sealed interface AppendOutcome {
         }
     }
 
-    /**
-     * One method for each outcome.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R appended(Appended outcome);
 

@@ -3,13 +3,12 @@ package io.streamwright.log.embedded.partition;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 
 /**
- * A batch that a producer wants to append to its transaction. Immutable.
+ * A request to append a transactional batch.
  *
- * @param producer who writes; names the transaction too
- * @param baseSequence the producer's number for the first record, counted from 0 in each transaction and partition
- * @param recordCount how many records
- * @param listed whether the coordinator has just said that this partition is in the transaction's durable list; may be false if
- *     {@link PartitionState#isOpen} says that the transaction is open here already
+ * @param producer identifies both the producer and the transaction
+ * @param baseSequence the first record's sequence number, from 0 in each transaction and partition
+ * @param listed whether the coordinator has just confirmed that the partition is durably added to the transaction; may
+ *     be false if {@link PartitionState#isOpen} is true
  */
 public record AppendRequest(ProducerIdentity producer, int baseSequence, int recordCount, boolean listed) {
     public AppendRequest {

@@ -6,27 +6,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that changes a partition's state: what the headers of its batches say, or housekeeping. Immutable.
+ * A change to a partition's state: a batch header or a housekeeping action.
  *
- * <p>Recovery starts from a snapshot and applies the headers of the batches behind it. Housekeeping records have no place among
- * the batches: the write that carries one must carry a new snapshot too.
+ * <p>Recovery loads a snapshot and replays the headers of later batches. Housekeeping records are not stored as
+ * batches, so each requires a new snapshot in the same write.
  */
 public sealed interface PartitionRecord {
 
-    /** Calls the method for the kind that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
     /** Returns whether it is one of the partition's batches; otherwise it has to be stored as part of a snapshot. */
     boolean isBatch();
 
     /**
-     * Header of a batch of records, all of one transaction.
+     * The header of a data batch.
      *
-     * @param baseOffset offset of the first record
-     * @param recordCount how many there are
-     * @param producer who wrote it; names the transaction too
-     * @param baseSequence the producer's number for the first record, counted from 0 in each transaction and partition
-     * @param appendedAtMs when the log took it, by the log's clock
+     * @param producer identifies both the producer and the transaction
+     * @param baseSequence the first record's sequence number, from 0 in each transaction and partition
+     * @param appendedAtMs the log append time
      */
     record DataBatch(long baseOffset, int recordCount, ProducerIdentity producer, int baseSequence, long appendedAtMs)
             implements PartitionRecord {
@@ -37,7 +34,7 @@ public sealed interface PartitionRecord {
             }
         }
 
-        /** Returns the offset behind the last record. */
+        /** Returns the offset after the last record. */
         public long nextOffset() {
             return baseOffset + recordCount;
         }
@@ -54,11 +51,9 @@ public sealed interface PartitionRecord {
     }
 
     /**
-     * Header of the batch that holds a marker and takes one offset.
+     * The header of a marker batch, which occupies one offset.
      *
-     * @param offset where it stands
-     * @param marker what it says
-     * @param appendedAtMs when the log took it, by the log's clock
+     * @param appendedAtMs the log append time
      */
     record ControlMarker(long offset, EndMarker marker, long appendedAtMs) implements PartitionRecord {
         public ControlMarker {
@@ -78,11 +73,7 @@ public sealed interface PartitionRecord {
         }
     }
 
-    /**
-     * Records in front of an offset were given up.
-     *
-     * @param startOffset first offset that is still held
-     */
+    /** The log start offset advanced, deleting earlier records. */
     record StartOffsetRaised(long startOffset) implements PartitionRecord {
         @Override
         public boolean isBatch() {
@@ -96,11 +87,10 @@ public sealed interface PartitionRecord {
     }
 
     /**
-     * Producers that wrote nothing for long were forgotten; those that wrote by a clock that was ahead begin to be idle.
+     * The result of a producer expiry check.
      *
-     * @param producerIds which were forgotten
-     * @param fromTheFuture whose last write counts as of now, as it lay behind
-     * @param nowMs the log's clock
+     * @param producerIds the expired producers
+     * @param fromTheFuture producers whose last write time was in the future and is reset to {@code nowMs}
      */
     record ProducersExpired(List<Long> producerIds, List<Long> fromTheFuture, long nowMs) implements PartitionRecord {
         public ProducersExpired {
@@ -119,11 +109,7 @@ public sealed interface PartitionRecord {
         }
     }
 
-    /**
-     * One method for each kind.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R dataBatch(DataBatch record);
 

@@ -3,14 +3,12 @@ package io.streamwright.log.embedded.partition;
 import java.util.List;
 
 /**
- * A partition's whole state at one end offset; recovery applies the headers of the batches from there on. Immutable.
+ * A partition's full state at an end offset, from which recovery replays batch headers.
  *
- * @param startOffset first offset still held
- * @param endOffset offset behind the last batch
- * @param coordinatorEpoch highest coordinator epoch seen
- * @param producers what is known of each producer, by rising producer id
- * @param open open transactions in the order of their first offsets
- * @param aborted aborted transactions in the order of their markers
+ * @param coordinatorEpoch the highest coordinator epoch seen
+ * @param producers producer states, sorted by producer id
+ * @param open open transactions, sorted by first offset
+ * @param aborted aborted transactions in marker order
  */
 public record PartitionSnapshot(
         long startOffset,
@@ -20,7 +18,7 @@ public record PartitionSnapshot(
         List<OpenTransaction> open,
         List<AbortedTransaction> aborted) {
 
-    /** Of a partition that nothing was ever written to. */
+    /** The snapshot of a new partition. */
     public static final PartitionSnapshot EMPTY = new PartitionSnapshot(0, 0, 0, List.of(), List.of(), List.of());
 
     public PartitionSnapshot {

@@ -8,11 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * Turns partition snapshots into bytes and back.
- *
- * <p>Immutable: holds nothing.
- */
+/** Encodes and decodes partition snapshots. */
 public final class PartitionSnapshotCodec {
     private static final int VERSION = 1;
     private static final int KIND = 0;
@@ -55,7 +51,8 @@ public final class PartitionSnapshotCodec {
     /**
      * Decodes a snapshot.
      *
-     * @throws io.streamwright.log.embedded.protocol.UnreadableRecordException if the bytes are no snapshot of a known version
+     * @throws io.streamwright.log.embedded.protocol.UnreadableRecordException if it is malformed or has an unknown
+     *     version
      */
     public static PartitionSnapshot decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes, WHAT, VERSION);

@@ -22,17 +22,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol of one partition: decides about appends and markers, and keeps what follows from those taken (KIP-98, KIP-890).
+ * The state machine that validates a partition's appends and markers (KIP-98, KIP-890). It supports only transactional
+ * producers.
  *
- * <p>Only transactional batches are known; a producer without a transactional id has no state here.
- *
- * <p>Owner: one loop. A {@code decide} method changes nothing; {@link #apply} is the only writer, in operation and in recovery.
- * Decisions hold until the next record is applied.
+ * <p>Confined to one loop. The {@code decide} methods change nothing; only {@link #apply} does, in normal operation and
+ * in recovery. A decision is valid until the next record is applied. All times come from the log's clock.
  */
 public final class PartitionState {
     private final PartitionId id;
     private final NavigableMap<Long, ProducerState> producers = new TreeMap<>();
-    /** By producer id, as a producer has at most one; in the order of first offsets, as only appends add to it. */
+    /** At most one per producer id. Insertion order is first-offset order. */
     private final Map<Long, OpenTransaction> open = new LinkedHashMap<>();
 
     private AbortedIndex aborted;
@@ -40,12 +39,7 @@ public final class PartitionState {
     private long endOffset;
     private int coordinatorEpoch;
 
-    /**
-     * Makes the state of a partition as a snapshot holds it.
-     *
-     * @param id names the partition in messages
-     * @param snapshot where to begin; {@link PartitionSnapshot#EMPTY} for a new partition
-     */
+    /** Restores a partition from a snapshot, which is {@link PartitionSnapshot#EMPTY} for a new one. */
     public PartitionState(PartitionId id, PartitionSnapshot snapshot) {
         this.id = id;
         this.aborted = AbortedIndex.of(snapshot.aborted());
@@ -58,12 +52,7 @@ public final class PartitionState {
 
     // ---- decisions
 
-    /**
-     * Decides about a batch.
-     *
-     * @param request the batch
-     * @param nowMs the log's clock
-     */
+    /** Decides whether to append a batch. */
     public Decision<PartitionRecord, AppendOutcome> decideAppend(AppendRequest request, long nowMs) {
         ProducerIdentity writer = request.producer();
         ProducerState known = producers.get(writer.producerId());
@@ -91,11 +80,8 @@ public final class PartitionState {
     }
 
     /**
-     * Decides about a marker. It is recorded even if its transaction has no data here: a record of it that is still on its way
-     * must be refused, and only a recorded marker is remembered.
-     *
-     * @param marker the marker
-     * @param nowMs the log's clock
+     * Decides whether to append a marker. It is appended even if the transaction has no data here, so that delayed
+     * batches of that transaction are rejected.
      */
     public Decision<PartitionRecord, MarkerOutcome> decideMarker(EndMarker marker, long nowMs) {
         TransactionKey named = marker.transaction();
@@ -115,10 +101,10 @@ public final class PartitionState {
     }
 
     /**
-     * Decides to give up records in front of an offset; never such as read-committed readers may not have seen yet.
+     * Decides to delete the records before an offset.
      *
-     * @param beforeOffset first offset to be kept; limited to the last stable offset
-     * @return a decision whose outcome is the start offset that results
+     * @param beforeOffset the first offset to keep; capped at the last stable offset
+     * @return a decision whose outcome is the resulting start offset
      */
     public Decision<PartitionRecord, Long> decideTrim(long beforeOffset) {
         long target = Math.min(beforeOffset, lastStableOffset());
@@ -128,15 +114,14 @@ public final class PartitionState {
     }
 
     /**
-     * Decides to forget producers that neither wrote nor were ended for long and have no open transaction. Their late requests are
-     * then refused by the coordinator alone, which is asked before each transaction begins here.
+     * Decides to expire producers with no open transaction and no batch or marker for {@code expiryMs}. Their delayed
+     * requests are then rejected only by the coordinator, which verifies each new transaction. A last write time in the
+     * future is reset to now.
      *
-     * <p>Who asks the coordinator over a network must not use an answer from before: its transaction may have ended and been
-     * forgotten since, and nobody would end it again.
+     * <p>With a remote coordinator, a verification from before the expiry must not be reused: the transaction may have
+     * ended since, and would hang if reopened here.
      *
-     * @param nowMs the log's clock; a producer that wrote later, by a clock that was ahead, is idle from now on
-     * @param expiryMs how long a producer is remembered
-     * @return a decision whose outcome is how many will be forgotten
+     * @return a decision whose outcome is the number of expired producers
      */
     public Decision<PartitionRecord, Integer> decideExpireProducers(long nowMs, long expiryMs) {
         List<Long> idle = new ArrayList<>();
@@ -156,9 +141,9 @@ public final class PartitionState {
     // ---- state
 
     /**
-     * Makes a record part of the state.
+     * Applies a record.
      *
-     * @throws IllegalStateException if it cannot follow what was applied before: the log is damaged, nothing was changed
+     * @throws IllegalStateException if it contradicts earlier records, meaning a corrupt log; the state is unchanged
      */
     public void apply(PartitionRecord record) {
         record.match(new PartitionRecord.Cases<@Nullable Void>() {
@@ -239,7 +224,7 @@ public final class PartitionState {
         }
     }
 
-    // ---- questions
+    // ---- queries
 
     public PartitionId id() {
         return id;
@@ -250,7 +235,7 @@ public final class PartitionState {
         return startOffset;
     }
 
-    /** Returns the offset behind the last batch, the high watermark. */
+    /** Returns the offset after the last batch, which is also the high watermark. */
     public long endOffset() {
         return endOffset;
     }
@@ -274,7 +259,7 @@ public final class PartitionState {
         return List.copyOf(open.values());
     }
 
-    /** Returns the aborted transactions as they are now; later ones are not added to it. */
+    /** Returns an immutable snapshot of the aborted transactions. */
     public AbortedIndex aborted() {
         return aborted;
     }
@@ -283,7 +268,7 @@ public final class PartitionState {
         return coordinatorEpoch;
     }
 
-    /** Returns the whole state; {@code new PartitionState(id, snapshot)} goes on from it. */
+    /** Returns the full state, which the constructor can restore. */
     public PartitionSnapshot snapshot() {
         return new PartitionSnapshot(
                 startOffset,

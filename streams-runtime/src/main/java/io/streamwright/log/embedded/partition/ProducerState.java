@@ -7,36 +7,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a partition remembers of one producer. Immutable.
+ * A partition's state for one producer.
  *
- * @param producerId whose
  * @param epoch the lowest epoch that may write
- * @param batches the last batches of that epoch, the oldest first, at most {@link #BATCHES_REMEMBERED}
+ * @param batches that epoch's last batches, oldest first, at most {@link #BATCHES_REMEMBERED}
  * @param lastWriteMs when its last batch or marker was appended
  */
 public record ProducerState(long producerId, long epoch, List<RememberedBatch> batches, long lastWriteMs) {
-    /** So many batches may be in flight and be sent again without harm. */
+    /** The number of batches that can be in flight and still be deduplicated on retry. */
     public static final int BATCHES_REMEMBERED = 5;
 
     public ProducerState {
         batches = List.copyOf(batches);
     }
 
-    /**
-     * A batch that may be sent again.
-     *
-     * @param baseSequence the producer's number for the first record
-     * @param recordCount how many records
-     * @param baseOffset offset of the first record
-     */
+    /** Metadata of a recent batch, for detecting duplicates. */
     public record RememberedBatch(int baseSequence, int recordCount, long baseOffset) {
-        /** Returns the sequence behind the last record; it begins again at 0 behind the largest number. */
+        /** Returns the sequence number after the last record, wrapping around to 0. */
         int nextSequence() {
             return (int) (((long) baseSequence + recordCount) % (1L << 31));
         }
     }
 
-    /** Returns the state of a producer that nothing is known of, after its first batch. */
+    /** Returns a producer's state after its first batch. */
     static ProducerState first(DataBatch batch) {
         return new ProducerState(
                 batch.producer().producerId(),
@@ -71,7 +64,7 @@ public record ProducerState(long producerId, long epoch, List<RememberedBatch> b
                 : new ProducerState(producerId, epoch, batches, writeMs);
     }
 
-    /** Returns the state if the last write counts as of another time. */
+    /** Returns a copy with the given last write time. */
     ProducerState lastWritten(long atMs) {
         return new ProducerState(producerId, epoch, batches, atMs);
     }

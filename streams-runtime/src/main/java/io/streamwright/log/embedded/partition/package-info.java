@@ -1,8 +1,7 @@
 /**
- * The protocol of one partition: which batches and markers it takes, where read-committed readers stop, which transactions were
- * aborted.
+ * The partition protocol: validation of batches and markers, the last stable offset and aborted transactions.
  *
- * <p>Decides and applies, and does nothing else: no thread, clock, disk or randomness. One loop owns each partition. Uses {@code
+ * <p>A pure state machine without threads, clocks, I/O or randomness, confined to one loop. Uses {@code
  * log.embedded.protocol}.
  */
 @NullMarked

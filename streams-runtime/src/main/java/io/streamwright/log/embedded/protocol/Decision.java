@@ -3,16 +3,14 @@ package io.streamwright.log.embedded.protocol;
 import java.util.List;
 
 /**
- * What a state machine decided about a request; nothing has changed yet. Immutable.
+ * A state machine's decision on a request, not yet applied.
  *
- * <p>The executor applies the records in order and writes them, all or none. Only when they are durable may it act on the effects
- * and let anybody see the outcome. If the write fails it gives the machine up and builds it anew from what is stored.
+ * <p>The executor applies the records in order and writes them atomically. Effects and outcome must not become visible
+ * before the records are durable. If the write fails, the state machine is rebuilt from storage.
  *
- * @param records what changes, in order; empty if nothing does
- * @param effects what to do once the records are durable
- * @param outcome the reply
- * @param <R> the machine's records
- * @param <O> the reply's type
+ * @param records the state changes in order; may be empty
+ * @param effects the markers to deliver
+ * @param outcome the response
  */
 public record Decision<R, O>(List<R> records, List<WriteMarkers> effects, O outcome) {
     public Decision {
@@ -25,7 +23,7 @@ public record Decision<R, O>(List<R> records, List<WriteMarkers> effects, O outc
         return new Decision<>(List.of(), List.of(), outcome);
     }
 
-    /** Makes a decision that changes something and asks for nothing else. */
+    /** Returns a decision with state changes but no markers. */
     public static <R, O> Decision<R, O> write(List<R> records, O outcome) {
         return new Decision<>(records, List.of(), outcome);
     }

@@ -1,13 +1,12 @@
 package io.streamwright.log.embedded.protocol;
 
 /**
- * Tells a participant how one transaction ended. Immutable.
+ * Tells a participant a transaction's outcome.
  *
- * <p>It names the transaction itself, not merely a higher epoch, so it can end that one and no other, however late it arrives.
+ * <p>It identifies the exact transaction rather than just a higher epoch, so a delayed marker cannot end a later
+ * transaction.
  *
- * @param transaction the transaction that it ends
- * @param end how it ends
- * @param coordinatorEpoch of the coordinator that sends it; participants refuse a lower one than they have seen
+ * @param coordinatorEpoch the sender's epoch; participants reject it if they have seen a higher one
  */
 public record EndMarker(TransactionKey transaction, TransactionEnd end, int coordinatorEpoch) {
     public EndMarker {

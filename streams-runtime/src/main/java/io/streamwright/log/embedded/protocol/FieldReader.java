@@ -2,11 +2,7 @@ package io.streamwright.log.embedded.protocol;
 
 import java.nio.charset.StandardCharsets;
 
-/**
- * Decodes the fields that a {@link FieldWriter} wrote, in the same order.
- *
- * <p>Owner: the method that made it.
- */
+/** Decodes the fields that a {@link FieldWriter} wrote, in the same order. Not thread-safe. */
 public final class FieldReader {
     private final byte[] bytes;
     private final String what;
@@ -14,12 +10,10 @@ public final class FieldReader {
     private int position;
 
     /**
-     * Begins to read a record.
+     * Reads a record's version and kind.
      *
-     * @param bytes the record
-     * @param what names the kind of record in messages
-     * @param knownVersion the only format version that can be read
-     * @throws UnreadableRecordException if the version is another
+     * @param what describes the record in error messages
+     * @throws UnreadableRecordException if the version is not {@code knownVersion}
      */
     public FieldReader(byte[] bytes, String what, int knownVersion) {
         this.bytes = bytes;
@@ -32,7 +26,6 @@ public final class FieldReader {
         this.kind = readByte();
     }
 
-    /** Returns the kind of record that the writer gave. */
     public int kind() {
         return kind;
     }
@@ -108,12 +101,11 @@ public final class FieldReader {
         }
     }
 
-    /** Makes the exception for a kind that the caller does not know. */
     public UnreadableRecordException unknownKind() {
         return unreadable("a record of kind " + kind);
     }
 
-    /** Makes the exception for something that the caller does not know. */
+    /** Returns an exception for an unrecognized value. */
     public UnreadableRecordException unreadable(String found) {
         return new UnreadableRecordException(what + " holds " + found + " before byte " + position
                 + ", which this release does not know; open the log with the release that wrote it");

@@ -3,11 +3,7 @@ package io.streamwright.log.embedded.protocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/**
- * Encodes the fields of a state record one behind the other.
- *
- * <p>Owner: the method that made it. Numbers take as many bytes as they need: seven bits each, the lowest first.
- */
+/** Encodes the fields of a state record in sequence, with numbers as varints. Not thread-safe. */
 public final class FieldWriter {
     private byte[] bytes = new byte[64];
     private int length;
@@ -27,7 +23,7 @@ public final class FieldWriter {
         return this;
     }
 
-    /** Writes a number; small ones that are not negative are short. */
+    /** Writes an unsigned varint; a negative value takes ten bytes. */
     public FieldWriter writeLong(long value) {
         long rest = value;
         while ((rest & ~0x7FL) != 0) {

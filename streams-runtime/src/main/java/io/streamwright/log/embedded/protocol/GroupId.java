@@ -2,11 +2,7 @@ package io.streamwright.log.embedded.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * A group, whose committed offsets may be part of a transaction. Immutable.
- *
- * @param name the group's id as programs know it
- */
+/** A consumer group as a transaction participant. */
 public record GroupId(String name) implements Participant {
     public GroupId {
         if (name.isEmpty()) {

@@ -2,10 +2,9 @@ package io.streamwright.log.embedded.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/** How a participant answered a marker. Immutable. */
+/** A participant's response to a marker. */
 public sealed interface MarkerOutcome {
 
-    /** Calls the method for the case that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
     /** Returns whether the participant has ended the transaction, now or before, so that it counts as acknowledged. */
@@ -50,10 +49,8 @@ public sealed interface MarkerOutcome {
     }
 
     /**
-     * An older transaction of the producer is open, which this marker does not name: nothing is recorded. It means that the older
-     * one's marker was lost and its coordinator forgot it, which must not happen: raise an alarm and deliver again.
-     *
-     * @param view what the participant knows
+     * An older transaction of the producer is still open, so nothing is recorded. The coordinator has lost that
+     * transaction's marker, which is a bug: report it and resend.
      */
     record OtherTransactionOpen(ParticipantView view) implements MarkerOutcome {
         @Override
@@ -62,11 +59,7 @@ public sealed interface MarkerOutcome {
         }
     }
 
-    /**
-     * A newer coordinator has spoken: nothing is recorded, and the sender is no longer the coordinator.
-     *
-     * @param view what the participant knows
-     */
+    /** The participant has seen a newer coordinator epoch: nothing is recorded, and the sender is fenced. */
     record StaleCoordinator(ParticipantView view) implements MarkerOutcome {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -74,11 +67,7 @@ public sealed interface MarkerOutcome {
         }
     }
 
-    /**
-     * One method for each outcome.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R ended(Ended outcome);
 

@@ -2,17 +2,12 @@ package io.streamwright.log.embedded.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something that holds a part of a transaction and has to be told how it ended. Immutable. */
+/** A partition or group that holds data of a transaction and must receive its end marker. */
 public sealed interface Participant permits PartitionId, GroupId {
 
-    /** Calls the method for the kind that this is. */
     <R extends @Nullable Object> R match(Cases<R> cases);
 
-    /**
-     * One method for each kind.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R partition(PartitionId partition);
 

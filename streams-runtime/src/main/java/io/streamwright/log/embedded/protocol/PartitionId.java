@@ -3,10 +3,9 @@ package io.streamwright.log.embedded.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition of a topic, for ever: a topic that is deleted and created again has another id. Immutable.
+ * Identifies a partition permanently.
  *
- * @param topicId given when the topic was created, never given again
- * @param partition number of the partition
+ * @param topicId assigned at creation and never reused, even for a recreated topic
  */
 public record PartitionId(int topicId, int partition) implements Participant {
     public PartitionId {

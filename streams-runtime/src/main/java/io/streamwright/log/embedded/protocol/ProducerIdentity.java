@@ -1,7 +1,7 @@
 package io.streamwright.log.embedded.protocol;
 
 /**
- * Identity under which one owner of a transactional id writes (KIP-98). Immutable.
+ * Identity under which one owner of a transactional id writes (KIP-98).
  *
  * <p>Epochs have 64 bits, so they never run out and a producer id lives as long as its transactional id.
  *

@@ -1,13 +1,10 @@
 package io.streamwright.log.embedded.protocol;
 
 /**
- * Names one transaction for ever: the producer and the epoch that all its data carries. Immutable.
+ * Identifies a transaction by the producer id and epoch of its data.
  *
- * <p>Every end raises the epoch (KIP-890), so no two transactions share a key, and whether a marker means an open transaction is a
- * question of equality.
- *
- * @param producerId who wrote it
- * @param dataEpoch the epoch of its data; its end raises the producer to the next
+ * <p>Every commit or abort bumps the epoch (KIP-890), so keys are unique and a marker is matched to its transaction by
+ * equality.
  */
 public record TransactionKey(long producerId, long dataEpoch) {
     public TransactionKey {
@@ -27,7 +24,7 @@ public record TransactionKey(long producerId, long dataEpoch) {
         return dataEpoch + 1;
     }
 
-    /** Returns the identity under which the owner goes on once this transaction has ended. */
+    /** Returns the identity for the producer's next transaction. */
     public ProducerIdentity nextIdentity() {
         return new ProducerIdentity(producerId, nextEpoch());
     }

@@ -3,11 +3,10 @@ package io.streamwright.log.embedded.protocol;
 import java.util.List;
 
 /**
- * Asks the executor to deliver a marker until every participant has acknowledged it, once the records of the same decision are
- * durable. Immutable.
+ * Tells the executor to deliver a marker, once the decision's records are durable, until all participants acknowledge
+ * it.
  *
- * @param marker what to deliver
- * @param participants to whom; those that acknowledged before are left out
+ * @param participants those that have not acknowledged it yet
  */
 public record WriteMarkers(EndMarker marker, List<Participant> participants) {
     public WriteMarkers {

@@ -1,8 +1,8 @@
 /**
- * The words that the state machines of the embedded log share: who writes, which transaction is meant, who takes part in it, how
- * it ends, and what a decision consists of.
+ * Types shared by the embedded log's state machines: producer identities, transaction keys, participants, markers and
+ * decisions.
  *
- * <p>Pure data; no thread, clock, disk or randomness. Uses nothing of the product.
+ * <p>Pure data without threads, clocks, I/O or randomness. Uses no other package of the engine.
  */
 @NullMarked
 package io.streamwright.log.embedded.protocol;

@@ -33,20 +33,13 @@ public final class CommittedReader implements LogReader {
     private final ReaderSignal signal = new ReaderSignal();
     private Map<TopicPartition, PartitionCursor> cursors = new LinkedHashMap<>();
     private List<PartitionCursor> turn = new ArrayList<>();
-    /** Which partition is asked first at the next poll, so that none starves behind a busy one. */
+    /** The partition to fetch first in the next poll; rotates so that a busy one cannot starve the others. */
     private int firstTurn;
 
-    // Volatile: set by whoever calls wakeup, taken back by the owner; the signal is raised after it is set.
+    // Volatile: set by wakeup() before it raises the signal, cleared by the owner.
     private volatile boolean wakeupRequested;
 
-    /**
-     * Makes a reader without partitions.
-     *
-     * @param topics what can be read
-     * @param storage holds what the views do not keep
-     * @param options how much a poll returns
-     * @param clock measures how long a poll waits
-     */
+    /** Creates a reader without partitions, which reads from storage on a tail cache miss. */
     public CommittedReader(PublishedTopics topics, LogStorage storage, ReaderOptions options, Clock clock) {
         this.topics = topics;
         this.storage = storage;
@@ -119,7 +112,7 @@ public final class CommittedReader implements LogReader {
     @Override
     public List<FetchedRecords> poll(Duration timeout) {
         owner.check();
-        // Saturated, and before the fetch: nothing may fail once positions have moved.
+        // A saturating conversion before the fetch: nothing may fail once positions have moved.
         long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         long start = clock.nanoTime();
         while (true) {
@@ -147,7 +140,7 @@ public final class CommittedReader implements LogReader {
             try {
                 turn.get((firstTurn + asked) % size).fetch(storage, budget, fetched);
             } catch (KafkaException failure) {
-                // The positions of what was fetched have moved: return it, and meet the failure first at the next poll.
+                // Positions have advanced, so return these records. The next poll starts at the failing partition.
                 if (fetched.isEmpty()) {
                     throw failure;
                 }

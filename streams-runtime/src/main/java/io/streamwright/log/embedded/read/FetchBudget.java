@@ -1,10 +1,6 @@
 package io.streamwright.log.embedded.read;
 
-/**
- * How much one poll may still return.
- *
- * <p>Owner: the reader, for one poll.
- */
+/** The records and bytes that one poll may still return. Confined to the reader. */
 final class FetchBudget {
     private int records;
     private long bytes;
@@ -14,7 +10,7 @@ final class FetchBudget {
         this.bytes = bytes;
     }
 
-    /** Takes off a batch, which is never split. */
+    /** Deducts a whole batch, even if it exceeds the budget. */
     void spend(int batchRecords, int batchBytes) {
         records -= batchRecords;
         bytes -= batchBytes;

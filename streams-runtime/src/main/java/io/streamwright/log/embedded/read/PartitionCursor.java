@@ -13,11 +13,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
 
-/**
- * A reader's place in one partition.
- *
- * <p>Owner: the reader.
- */
+/** A reader's position in one partition. Confined to the reader. */
 final class PartitionCursor {
     private static final long NOWHERE = -1;
 
@@ -58,9 +54,9 @@ final class PartitionCursor {
     }
 
     /**
-     * Adds what is visible behind the position to the list, and moves the position over it.
+     * Adds visible records from the current position to the list, and advances the position.
      *
-     * @throws OffsetOutOfRangeException if the log does not hold the position; it is as it was before
+     * @throws OffsetOutOfRangeException if the position is outside the log; it is left unchanged
      */
     void fetch(LogStorage storage, FetchBudget budget, List<FetchedRecords> target) {
         if (paused) {
@@ -81,7 +77,7 @@ final class PartitionCursor {
                 readStored(storage, visible, budget, records);
             }
         } catch (KafkaException failure) {
-            // What was read before it is good; the next fetch meets the failure with nothing in hand.
+            // Return any records read so far; the next fetch then throws the failure.
             if (position == start) {
                 throw failure;
             }

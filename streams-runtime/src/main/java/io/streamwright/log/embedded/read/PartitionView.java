@@ -10,10 +10,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is published of one partition.
+ * The readers' view of one partition.
  *
- * <p>Thread-safe: the log's loop writes, readers read. Batches are kept before they become visible, which is one volatile field; so a
- * reader that takes what is visible first finds everything of it, here or in storage.
+ * <p>Thread-safe, with the log's loop as the only writer. Batches are stored and cached before the volatile visibility
+ * field is updated, so a reader that reads that field first finds every visible batch.
  */
 public final class PartitionView {
     private final PartitionKey key;
@@ -21,12 +21,6 @@ public final class PartitionView {
     private final List<ReaderSignal> readers = new CopyOnWriteArrayList<>();
     private volatile PartitionVisibility visible;
 
-    /**
-     * Makes the view of a partition that nobody reads yet.
-     *
-     * @param key the partition
-     * @param visible what is visible of it
-     */
     public PartitionView(PartitionKey key, PartitionVisibility visible) {
         this.key = key;
         this.visible = visible;
@@ -49,7 +43,7 @@ public final class PartitionView {
         }
     }
 
-    /** Keeps a batch for readers that are near the end. */
+    /** Caches a batch for readers near the log end. */
     void keep(RecordBatch batch) {
         tail.put(batch.baseOffset(), batch);
     }
@@ -58,7 +52,7 @@ public final class PartitionView {
         tail.remove(batch.baseOffset());
     }
 
-    /** Returns the kept batch that holds an offset; null if it is not kept. */
+    /** Returns the cached batch that contains an offset, or null. */
     @Nullable
     RecordBatch kept(long offset) {
         Map.Entry<Long, RecordBatch> floor = tail.floorEntry(offset);

@@ -5,16 +5,15 @@ import io.streamwright.log.embedded.partition.AbortedIndex;
 import io.streamwright.log.embedded.protocol.TransactionKey;
 
 /**
- * What readers may see of a partition at one moment. Immutable.
+ * A snapshot of a partition's readable range.
  *
- * @param startOffset first offset still held
- * @param stableOffset where read-committed readers stop: the last stable offset (KIP-98)
- * @param endOffset offset of the next record or marker
- * @param aborted every aborted transaction with a batch between start and stable offset
+ * @param stableOffset the last stable offset (KIP-98)
+ * @param endOffset the offset of the next record or marker
+ * @param aborted every aborted transaction with a batch between the start and stable offsets
  */
 public record PartitionVisibility(long startOffset, long stableOffset, long endOffset, AbortedIndex aborted) {
 
-    /** Of a partition that nothing was ever written to. */
+    /** The range of a new partition. */
     public static final PartitionVisibility EMPTY = new PartitionVisibility(0, 0, 0, AbortedIndex.EMPTY);
 
     public PartitionVisibility {
@@ -24,7 +23,7 @@ public record PartitionVisibility(long startOffset, long stableOffset, long endO
         }
     }
 
-    /** Returns whether a reader may stand at this offset. */
+    /** Returns whether the offset is a valid reader position. */
     boolean holds(long offset) {
         return offset >= startOffset && offset <= endOffset;
     }

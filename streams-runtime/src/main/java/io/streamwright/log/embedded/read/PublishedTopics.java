@@ -19,11 +19,7 @@ public final class PublishedTopics {
     private final String location;
     private final Map<String, PublishedTopic> topics = new ConcurrentHashMap<>();
 
-    /**
-     * Makes it without topics.
-     *
-     * @param location of the log, for messages
-     */
+    /** Creates an empty registry; {@code location} names the log in error messages. */
     public PublishedTopics(String location) {
         this.location = location;
     }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wakes one waiting reader.
  *
- * <p>Thread-safe: anybody raises it, its reader alone waits. A signal raised before the wait ends the wait at once, so none is lost:
- * the flag is set before the unpark, and looked at after the thread is known.
+ * <p>Any thread may raise the signal; only its reader waits. No signal is lost, because the flag is set before the
+ * unpark and checked after the waiting thread is registered.
  */
 final class ReaderSignal {
     private volatile boolean raised;
@@ -20,7 +20,7 @@ final class ReaderSignal {
         }
     }
 
-    /** Forgets an earlier signal; what led to it is seen by everything read afterwards. */
+    /** Clears the signal. Later reads see the changes that raised it. */
     void clear() {
         raised = false;
     }

@@ -5,28 +5,24 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Bounds the batches that all views together keep for readers near the end: the oldest goes first, whatever its partition.
+ * Bounds the recent batches cached by all partition views, evicting the oldest first.
  *
- * <p>Owner: the log's loop.
+ * <p>Confined to the log's loop.
  */
 public final class TailCache {
-    /** What a kept batch costs apart from its bytes: the batch, its entry in the view and its place in the queue. */
+    /** The overhead per cached batch: the batch object, its map entry and its queue entry. */
     static final int BYTES_PER_BATCH = 200;
 
     private final long maxBytes;
     private final Queue<Kept> oldestFirst = new ArrayDeque<>();
     private long bytes;
 
-    /**
-     * Makes an empty cache.
-     *
-     * @param maxBytes how much memory the kept batches take at most; zero keeps none
-     */
+    /** Creates a cache of at most {@code maxBytes}; zero disables caching. */
     public TailCache(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** Keeps a written batch until newer ones need its room. */
+    /** Caches a written batch, evicting older ones as needed. */
     public void add(PartitionView view, RecordBatch batch) {
         if (cost(batch) > maxBytes) {
             return;

@@ -11,23 +11,18 @@ import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Finds records by their dates, of which the log has no index: by reading, from where partitions begin.
- *
- * <p>Thread-safe: holds nothing.
- */
+/** Finds offsets by timestamp by scanning partitions, since the embedded log has no time index. */
 public final class TimeSearch {
     private static final Duration POLL = Duration.ofMillis(200);
 
     private TimeSearch() {}
 
     /**
-     * Returns by partition the offset of the first record that is dated so or later, or the end if there is none.
+     * Returns each partition's first offset with a timestamp at or after {@code timeMs}, or its end if there is none.
      *
-     * @param reader has no partitions yet, and is closed by the caller
-     * @param timeMs ms since the epoch
-     * @param starts where to begin
-     * @param ends where to stop, of the same partitions; what is before them can be read
+     * @param reader a reader without partitions, which the caller closes
+     * @param starts the offsets to start at
+     * @param ends exclusive end offsets for the same partitions, at most their last stable offsets
      */
     public static Map<TopicPartition, Long> find(
             LogReader reader, long timeMs, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {

@@ -1,8 +1,9 @@
 /**
- * What readers see of the embedded log: published bounds, recent batches, and the reader itself.
+ * The embedded log's read path: published offsets, a cache of recent batches, and the reader.
  *
- * <p>The log's loop publishes, readers' own threads read; they share nothing but the thread-safe views here. Uses {@code
- * log.embedded.batch}, {@code log.embedded.storage} and the index of aborted transactions of {@code log.embedded.partition}.
+ * <p>The log's loop publishes to thread-safe views, which readers use from their own threads. Uses {@code
+ * log.embedded.batch}, {@code log.embedded.storage} and the aborted transaction index of {@code
+ * log.embedded.partition}.
  */
 @NullMarked
 package io.streamwright.log.embedded.read;

@@ -22,9 +22,9 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * Makes the directory if it is not there, and takes it.
+     * Locks a directory, creating it if necessary.
      *
-     * @throws InvalidConfigurationException if it is no directory, cannot be written or is in use; says which process uses it
+     * @throws InvalidConfigurationException if the path is not a writable directory or is already locked
      */
     static DirectoryLock take(Path directory) {
         makeDirectory(directory);

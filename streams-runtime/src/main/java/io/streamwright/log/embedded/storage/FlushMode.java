@@ -1,9 +1,9 @@
 package io.streamwright.log.embedded.storage;
 
-/** What a write that asks to be synced survives. */
+/** The durability of synced writes. */
 public enum FlushMode {
-    /** A crash of the machine: the write is on the disk before it counts as done. */
+    /** Survives a machine crash: the write reaches the disk before it completes. */
     SYNC,
-    /** A crash of the process only: the operating system writes it to the disk when it pleases. */
+    /** Survives only a process crash: the operating system flushes the write later. */
     OS
 }

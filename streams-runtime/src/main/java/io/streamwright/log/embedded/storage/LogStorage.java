@@ -16,19 +16,18 @@ public interface LogStorage extends AutoCloseable {
     String location();
 
     /**
-     * Applies a write, all of it or nothing.
+     * Applies a write atomically.
      *
-     * @param write what to write
-     * @param sync whether it must survive a crash of the machine when this returns; otherwise a later synced write makes it so
-     * @throws org.apache.kafka.common.errors.KafkaStorageException if it failed; it may or may not be found later, and {@link
+     * @param sync whether it must survive a machine crash on return; otherwise the next synced write makes it durable
+     * @throws org.apache.kafka.common.errors.KafkaStorageException if it failed; the outcome is unknown, and {@link
      *     #recover} must be called before the next write
      */
     void write(StorageWrite write, boolean sync);
 
     /**
-     * Makes storage usable again after a failed write; what is read afterwards is what is stored.
+     * Makes storage usable after a failed write; later reads reflect the persisted data.
      *
-     * @throws org.apache.kafka.common.errors.KafkaStorageException if it cannot be used yet; call again
+     * @throws org.apache.kafka.common.errors.KafkaStorageException if it is still unusable; retry
      */
     void recover();
 
@@ -36,15 +35,15 @@ public interface LogStorage extends AutoCloseable {
     void forEach(StateTable table, BiConsumer<String, byte[]> entries);
 
     /**
-     * Hands the batches of a partition to the consumer, in order, beginning with the one that holds the offset or else the first
-     * behind it, until the consumer returns false or there are no more.
+     * Passes a partition's batches to the consumer in order until it returns false, starting with the batch that
+     * contains the offset, or else the next one.
      *
-     * @throws org.apache.kafka.common.errors.CorruptRecordException if a batch is not what was written; batches before it were
-     *     handed over
+     * @throws org.apache.kafka.common.errors.CorruptRecordException if a batch is corrupt; earlier ones have been
+     *     delivered
      */
     void readBatches(PartitionKey partition, long fromOffset, Predicate<RecordBatch> consumer);
 
-    /** Closes storage; without effect if it is closed. */
+    /** Closes storage. Idempotent. */
     @Override
     void close();
 }

@@ -10,21 +10,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps everything on the heap, for tests and for programs that need no log after their end.
+ * Stores the log on the heap, for tests and for applications that need no persistence.
  *
- * <p>Thread-safe: concurrent maps; a step of a write may be seen before the whole, which readers exclude by reading below published
- * offsets only. What was written outlives {@link #close}, so that a log can be opened again on the same object.
+ * <p>Thread-safe. Writes are not isolated, but readers never see partial ones because they stay below the published
+ * offsets. Data survives {@link #close}, so a log can be reopened on the same object.
  */
 public final class MemoryLogStorage implements LogStorage {
     private final String name;
     private final Map<StateTable, ConcurrentNavigableMap<String, byte[]>> tables = new ConcurrentHashMap<>();
     private final Map<PartitionKey, ConcurrentNavigableMap<Long, RecordBatch>> batches = new ConcurrentHashMap<>();
 
-    /**
-     * Makes an empty storage.
-     *
-     * @param name for messages
-     */
+    /** Creates an empty storage; the name appears in messages. */
     public MemoryLogStorage(String name) {
         this.name = name;
     }
@@ -91,6 +87,6 @@ public final class MemoryLogStorage implements LogStorage {
 
     @Override
     public void close() {
-        // What was written stays, for whoever opens it again.
+        // The data is kept so that the log can be reopened.
     }
 }

@@ -4,11 +4,10 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A partition as storage knows it. Immutable.
+ * Identifies a partition in storage.
  *
- * @param topicId given when the topic was created; never used again for another one
- * @param topic the topic's name, for messages
- * @param partition number of the partition
+ * @param topicId assigned at creation and never reused
+ * @param topic the topic name, for messages
  */
 public record PartitionKey(int topicId, String topic, int partition) {
     /** Length of an encoded key with an offset. */
@@ -23,7 +22,6 @@ public record PartitionKey(int topicId, String topic, int partition) {
                 .array();
     }
 
-    /** Returns the partition by its public name. */
     public TopicPartition topicPartition() {
         return new TopicPartition(topic, partition);
     }

@@ -6,7 +6,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * Turns failures of RocksDB into the log's exceptions. Immutable.
+ * Turns failures of RocksDB into the log's exceptions.
  *
  * @param directory of the log, for messages
  */
@@ -20,7 +20,7 @@ record RocksFailures(String directory) {
         return new KafkaStorageException("the log in " + directory + " could not be opened: " + reason(cause), cause);
     }
 
-    /** A read failed: of damaged data, or of the disk. */
+    /** Translates a read failure, distinguishing corruption from I/O errors. */
     RuntimeException reading(String what, RocksDBException cause) {
         if (codeOf(cause) == Status.Code.Corruption) {
             return new CorruptRecordException(

@@ -16,9 +16,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * An open database with its column families: one for batches, one for each table of state.
+ * An open database with one column family for batches and one per state table.
  *
- * <p>Thread-safe, as RocksDB is; {@link #close} needs that nobody uses it, which the storage's lock ensures.
+ * <p>Thread-safe, except that {@link #close} needs exclusive access, which the storage's lock ensures.
  */
 final class RocksFamilies implements AutoCloseable {
     private final RocksDB database;

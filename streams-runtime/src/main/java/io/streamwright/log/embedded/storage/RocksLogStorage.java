@@ -21,11 +21,11 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Keeps everything in one RocksDB: its write-ahead log makes a write of many partitions one atomic, and with one sync durable,
- * step.
+ * Stores the log in one RocksDB, whose write-ahead log makes a multi-partition write atomic, and durable with a single
+ * sync.
  *
- * <p>Thread-safe: RocksDB is; the read-write lock lets nobody use a database that {@link #recover} or {@link #close} is closing. It
- * is taken per fetch that the tail cache could not serve and per write, never per record.
+ * <p>Thread-safe. A read-write lock prevents use of the database while {@link #recover} or {@link #close} closes it. It
+ * is taken per write and per tail cache miss, never per record.
  */
 public final class RocksLogStorage implements LogStorage {
     private static final long READAHEAD_BYTES = 2L << 20;
@@ -50,12 +50,10 @@ public final class RocksLogStorage implements LogStorage {
     }
 
     /**
-     * Opens the storage of a directory, which is made if it is not there.
+     * Opens the storage in a directory, creating it if necessary.
      *
-     * @param directory where everything is kept
-     * @param flush what a synced write survives
-     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the directory cannot be used; says why
-     * @throws KafkaStorageException if its content cannot be opened
+     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the directory is unusable
+     * @throws KafkaStorageException if the database cannot be opened
      */
     public static RocksLogStorage open(Path directory, FlushMode flush) {
         RocksLogStorage storage = new RocksLogStorage(directory, flush, DirectoryLock.take(directory));

@@ -26,7 +26,7 @@ final class RocksTuning implements AutoCloseable {
     private static final long MIN_BLOB_BYTES = 1024;
 
     private static final long BLOB_FILE_BYTES = 128L << 20;
-    /** A table whose memtable is small would else keep the write-ahead log of all from being dropped. */
+    /** Without this limit, a rarely flushed table would prevent truncation of the shared write-ahead log. */
     private static final long MAX_WAL_BYTES = 256L << 20;
 
     private static final long WAL_BYTES_PER_SYNC = 1L << 20;

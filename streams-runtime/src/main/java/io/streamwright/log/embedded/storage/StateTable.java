@@ -1,10 +1,10 @@
 package io.streamwright.log.embedded.storage;
 
-/** The kinds of state that storage keeps beside batches, each by a key with its latest value. */
+/** The key-value tables that storage keeps in addition to batches. */
 public enum StateTable {
     /** Topics by name. */
     TOPICS,
-    /** Snapshots of partitions, from which recovery replays the batches behind them. */
+    /** Partition snapshots; recovery replays only the batches after them. */
     PARTITIONS,
     /** The transaction log: the latest record of each transactional id. */
     TRANSACTIONS,

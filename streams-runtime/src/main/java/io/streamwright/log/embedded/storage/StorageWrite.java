@@ -20,7 +20,7 @@ public final class StorageWrite {
     private final Map<PartitionKey, Long> dropsBefore = new LinkedHashMap<>();
     private long bytes;
 
-    /** Adds a batch at its place in a partition. */
+    /** Adds a batch at its base offset. */
     public void append(PartitionKey partition, RecordBatch batch) {
         appends.add(new Append(partition, batch));
         bytes += batch.sizeBytes();
@@ -41,7 +41,7 @@ public final class StorageWrite {
         values.computeIfAbsent(table, any -> new LinkedHashMap<>()).put(key, value);
     }
 
-    /** Drops the batches that begin before an offset, which is none of a batch added here. */
+    /** Deletes the batches that start before an offset, which must not include any appended in this write. */
     public void dropBatchesBefore(PartitionKey partition, long offset) {
         dropsBefore.merge(partition, offset, Math::max);
     }

@@ -1,8 +1,9 @@
 /**
- * Where the embedded log keeps its bytes: atomic writes of batches and state records, and reads of them.
+ * The embedded log's storage, with atomic writes of batches and state records.
  *
- * <p>Knows no protocol: tables of byte strings and batches by partition and offset. Writes come from the log's loop, reads from any
- * thread. The only package of the log that sees RocksDB and the file system. Uses {@code log.embedded.batch}.
+ * <p>It is independent of the protocol: tables hold byte strings, and batches are keyed by partition and offset. The
+ * log's loop writes, and any thread reads. The only package of the embedded log that uses RocksDB or writes files. Uses
+ * {@code log.embedded.batch}.
  */
 @NullMarked
 package io.streamwright.log.embedded.storage;
