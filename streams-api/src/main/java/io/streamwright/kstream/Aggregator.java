@@ -3,9 +3,9 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds a record to an aggregate, or takes one out of it.
+ * Adds a record to an aggregate, or subtracts it.
  *
- * <p>Called by any worker: it must be thread-safe, and it may be called again for the same record after an abort.
+ * <p>Must be thread-safe: any worker thread may call it. It may be called again for the same record after an abort.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -14,13 +14,6 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Aggregator<K extends @Nullable Object, V extends @Nullable Object, VAgg extends @Nullable Object> {
 
-    /**
-     * Returns the aggregate with the record.
-     *
-     * @param key the key of record and aggregate
-     * @param value the record's value
-     * @param aggregate the aggregate so far
-     * @return the new aggregate; null removes the key from the table
-     */
+    /** Returns the updated aggregate, or null to delete the key from the table. */
     VAgg apply(K key, V value, VAgg aggregate);
 }

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of a branch of a {@linkplain KStream#split() split} stream. Immutable.
+ * The name and further processing of a branch of a {@linkplain KStream#split() split} stream. Immutable.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -18,18 +18,18 @@ public class Branched<K extends @Nullable Object, V extends @Nullable Object>
     /** Appended to the split's name; null: the branch's number. */
     protected final @Nullable String name;
 
-    /** Makes of the branch what goes into the result. */
+    /** Transforms the branch before it is added to the map of branches. */
     protected final @Nullable Function<? super KStream<K, V>, ? extends @Nullable KStream<K, V>> chainFunction;
 
-    /** Takes the branch, which is left out of the result then. */
+    /** Consumes the branch, which is then omitted from the map of branches. */
     protected final @Nullable Consumer<? super KStream<K, V>> chainConsumer;
 
     /**
-     * Sets everything.
+     * Creates the options for a branch.
      *
-     * @param name null: the branch's number
-     * @param chainFunction null: none
-     * @param chainConsumer null: none; left aside if there is a function
+     * @param name null to use the branch's number
+     * @param chainFunction null for none
+     * @param chainConsumer null for none; ignored if there is a function
      */
     protected Branched(
             @Nullable String name,
@@ -45,36 +45,36 @@ public class Branched<K extends @Nullable Object, V extends @Nullable Object>
         this(branched.name, branched.chainFunction, branched.chainConsumer);
     }
 
-    /** Names a branch, which goes into the result as it is. */
+    /** Names a branch, which is added unchanged to the map of branches. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Branched<K, V> as(String name) {
         return new Branched<>(requireNonNull(name, "name"), null, null);
     }
 
-    /** Puts into the result what the function makes of the branch; nothing, if it returns null. */
+    /** Applies the function to the branch and adds the result, unless null, to the map of branches. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Branched<K, V> withFunction(
             Function<? super KStream<K, V>, ? extends @Nullable KStream<K, V>> chain) {
         return new Branched<>(null, requireNonNull(chain, "chain function"), null);
     }
 
-    /** Gives the branch to the consumer and puts nothing into the result. */
+    /** Passes the branch to the consumer and omits it from the map of branches. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Branched<K, V> withConsumer(
             Consumer<KStream<K, V>> chain) {
         return new Branched<>(null, null, requireNonNull(chain, "chain consumer"));
     }
 
-    /** Names a branch, and puts into the result what the function makes of it; nothing, if it returns null. */
+    /** Applies the function to a named branch and adds the result, unless null, to the map of branches. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Branched<K, V> withFunction(
             Function<? super KStream<K, V>, ? extends @Nullable KStream<K, V>> chain, @Nullable String name) {
         return new Branched<>(name, requireNonNull(chain, "chain function"), null);
     }
 
-    /** Names a branch, gives it to the consumer and puts nothing into the result. */
+    /** Passes a named branch to the consumer and omits it from the map of branches. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Branched<K, V> withConsumer(
             Consumer<? super KStream<K, V>> chain, @Nullable String name) {
         return new Branched<>(name, null, requireNonNull(chain, "chain consumer"));
     }
 
-    /** Returns the same under a name. */
+    /** Returns a copy with the given name. */
     @Override
     public Branched<K, V> withName(String name) {
         return new Branched<>(requireNonNull(name, "name"), chainFunction, chainConsumer);

@@ -4,26 +4,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that is being split. A record takes the first branch whose predicate it satisfies; without any, the default branch, or
- * it is dropped.
+ * A stream that is being split into branches. A record goes to the first branch whose predicate it satisfies. Other
+ * records go to the default branch, or are dropped if there is none.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  *
  * @param <K> the keys
  * @param <V> the values
  */
 public interface BranchedKStream<K extends @Nullable Object, V extends @Nullable Object> {
 
-    /** Adds a branch that goes into the result, under its number: the first is 1. */
+    /** Adds a branch named after its position, starting at 1. */
     BranchedKStream<K, V> branch(Predicate<? super K, ? super V> predicate);
 
-    /**
-     * Adds a branch.
-     *
-     * @param predicate which records take it
-     * @param branched its name, and what becomes of it
-     * @return this
-     */
+    /** Adds a branch for the records that satisfy the predicate, and returns this object. */
     BranchedKStream<K, V> branch(Predicate<? super K, ? super V> predicate, Branched<K, V> branched);
 
     /** Ends the split with a branch for all other records, under the number 0. */
@@ -32,8 +26,7 @@ public interface BranchedKStream<K extends @Nullable Object, V extends @Nullable
     /**
      * Ends the split with a branch for all other records.
      *
-     * @param branched its name, and what becomes of it
-     * @return the branches by name: the name of the split, followed by that of the branch or its number
+     * @return the branches, keyed by the split's name followed by the branch's name or number
      */
     Map<String, KStream<K, V>> defaultBranch(Branched<K, V> branched);
 

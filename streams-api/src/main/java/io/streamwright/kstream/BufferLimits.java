@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 import java.util.Map;
 
 /**
- * What a program set for a buffer of updates; for the engine. Immutable.
+ * The configuration of a suppression buffer, for use by the engine.
  *
- * @param maxRecords how many keys may wait
- * @param maxBytes about how much memory they may take
- * @param emitsEarly whether the earliest leave when there are too many; otherwise it is an error
+ * @param maxRecords the maximum number of buffered keys
+ * @param maxBytes the approximate memory limit
+ * @param emitsEarly whether a full buffer emits its oldest updates instead of failing
  * @param loggingEnabled whether the buffer has a changelog
- * @param logConfig settings of the changelog topic; empty if there is none
+ * @param logConfig the changelog topic's configuration; empty if there is no changelog
  */
 public record BufferLimits(
         long maxRecords, long maxBytes, boolean emitsEarly, boolean loggingEnabled, Map<String, String> logConfig) {
@@ -26,7 +26,6 @@ public record BufferLimits(
         logConfig = Map.copyOf(logConfig);
     }
 
-    /** Returns the settings of a buffer. */
     static BufferLimits of(Suppressed.BufferConfig<?> config) {
         return config instanceof StrictBuffer strict ? strict.limits() : ((EagerBuffer) config).limits();
     }

@@ -5,14 +5,14 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of several grouped streams, to be aggregated into one table (KIP-150): each stream has its own aggregator, and all of
- * them change the same aggregate of a key. Records without a key or a value are dropped. The time of an aggregate is the highest of its
- * records' timestamps.
+ * Several grouped streams that are aggregated into one table (KIP-150). Each stream has its own aggregator, and they
+ * share one aggregate per key in a single store. Records with a null key or value are dropped. An aggregate has the
+ * highest timestamp of its records.
  *
- * <p>One store keeps the aggregates. The streams' topics must have the same number of partitions, but for streams whose keys may have
- * changed: they come through topics of the application's own.
+ * <p>The input topics must have the same number of partitions, except for streams whose keys may have changed, which
+ * are repartitioned.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  *
  * @param <K> the keys of the groups
  * @param <VOut> the aggregates
@@ -20,12 +20,10 @@ import org.jspecify.annotations.Nullable;
 public interface CogroupedKStream<K extends @Nullable Object, VOut extends @Nullable Object> {
 
     /**
-     * Adds a stream; one that is here already gets another aggregator. Changes this object.
+     * Adds a stream, or replaces its aggregator if it was already added.
      *
-     * @param groupedStream a stream of the same StreamsBuilder
-     * @param aggregator adds a record of this stream
-     * @return this
-     * @throws IllegalArgumentException if the stream is of another program
+     * @return this object
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      */
     <V extends @Nullable Object> CogroupedKStream<K, VOut> cogroup(
             KGroupedStream<K, V> groupedStream, Aggregator<? super K, ? super V, VOut> aggregator);
@@ -49,39 +47,25 @@ public interface CogroupedKStream<K extends @Nullable Object, VOut extends @Null
     /**
      * Aggregates the records of each key.
      *
-     * @param initializer what an aggregate starts from, also after it was removed
-     * @param named the operator's name, from which its processors take theirs
-     * @param materialized how the aggregates are kept; serdes that it leaves open are the configured defaults, not those of the streams
-     * @return the aggregates
+     * @param initializer provides the initial aggregate, also after the key was deleted
+     * @param named the prefix of the processor names
+     * @param materialized configures the state store; unset serdes fall back to the configured defaults, not to those
+     *     of the streams
      */
     KTable<K, VOut> aggregate(
             Initializer<VOut> initializer,
             Named named,
             Materialized<K, VOut, KeyValueStore<Bytes, byte[]>> materialized);
 
-    /**
-     * Cuts time into windows, so that records are aggregated by key and window.
-     *
-     * @param windows which windows a time is in
-     * @return the groups by window
-     */
+    /** Windows the records so that they are aggregated per key and time window. */
     <W extends Window> TimeWindowedCogroupedKStream<K, VOut> windowedBy(Windows<W> windows);
 
     /**
-     * Lets windows begin and end with the records, so that records are aggregated with those that are near them in time.
-     *
-     * <p>Records without a value are dropped, as are those without a key.
-     *
-     * @param windows how far the records of a window may be apart
-     * @return the groups by window
+     * Windows the records so that they are aggregated per key and sliding window. Records with a null key or value are
+     * dropped.
      */
     TimeWindowedCogroupedKStream<K, VOut> windowedBy(SlidingWindows windows);
 
-    /**
-     * Lets sessions begin and end with the records, so that records are aggregated that follow each other without a longer pause.
-     *
-     * @param windows how long the pause between two records of a session may be
-     * @return the groups by session
-     */
+    /** Windows the records so that they are aggregated per key and session. */
     SessionWindowedCogroupedKStream<K, VOut> windowedBy(SessionWindows windows);
 }

@@ -9,10 +9,10 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a topic is read. What is left open is as configured.
+ * Options for reading a topic. Unset options fall back to the application's configuration. The builder copies the
+ * options when it receives them.
  *
- * <p>Changes only while the program is built: the {@code with} methods change this object and return it; builders copy it.
- * <p>Owner: the thread that builds the program.
+ * <p>The {@code with} methods modify and return this object. Use it only on the thread that builds the topology.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -26,7 +26,7 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
     /** Reads values; null: the configured default. */
     protected @Nullable Serde<V> valueSerde;
 
-    /** Gives records their time; null: the configured default. */
+    /** The timestamp extractor; null selects the configured default. */
     protected @Nullable TimestampExtractor timestampExtractor;
 
     /** Where to start without a committed offset; null: as configured. */
@@ -80,7 +80,7 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
         return new Consumed<>(keySerde, valueSerde, null, null, null);
     }
 
-    /** Sets what gives records their time; null: the configured default. */
+    /** Sets the timestamp extractor; null selects the configured default. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Consumed<K, V> with(
             @Nullable TimestampExtractor timestampExtractor) {
         return new Consumed<>(null, null, timestampExtractor, null, null);
@@ -110,7 +110,7 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
         return this;
     }
 
-    /** Sets what gives records their time; null: the configured default. Returns this. */
+    /** Sets the timestamp extractor; null selects the configured default. Returns this. */
     public Consumed<K, V> withTimestampExtractor(@Nullable TimestampExtractor timestampExtractor) {
         this.timestampExtractor = timestampExtractor;
         return this;

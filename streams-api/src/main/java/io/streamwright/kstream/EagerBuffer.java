@@ -4,11 +4,7 @@ import io.streamwright.kstream.Suppressed.EagerBufferConfig;
 import io.streamwright.kstream.Suppressed.StrictBufferConfig;
 import java.util.Map;
 
-/**
- * A buffer that updates leave before their time when it is full. Immutable.
- *
- * @param limits what the program set
- */
+/** Configures a suppression buffer that emits updates early when it is full. */
 record EagerBuffer(BufferLimits limits) implements EagerBufferConfig {
 
     @Override

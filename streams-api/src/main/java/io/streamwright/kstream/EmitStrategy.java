@@ -1,13 +1,13 @@
 package io.streamwright.kstream;
 
-/** When a windowed aggregation passes on its results (KIP-825). Immutable. */
+/** Determines when a windowed aggregation emits its results (KIP-825). */
 public interface EmitStrategy {
 
-    /** The moments. */
+    /** The available emit strategies. */
     enum StrategyType {
         /** Each time that a window changes. */
         ON_WINDOW_UPDATE,
-        /** Once for each window, when it takes no more records. */
+        /** Once per window, when it closes. */
         ON_WINDOW_CLOSE;
 
         /** Returns the strategy of a type. */
@@ -16,18 +16,18 @@ public interface EmitStrategy {
         }
     }
 
-    /** Returns the moment. */
+    /** Returns the type of this strategy. */
     StrategyType type();
 
     /**
-     * Returns the strategy that passes on the one final result of a window, when stream time has passed the window's end and grace
-     * period. Caching makes no difference to it.
+     * Emits only the final result of a window, once stream time has passed its end plus the grace period. Caching has
+     * no effect on this strategy.
      */
     static EmitStrategy onWindowClose() {
         return StrategyType.forType(StrategyType.ON_WINDOW_CLOSE);
     }
 
-    /** Returns the strategy that passes on every change of a window; with caching, one for each window and transaction. */
+    /** Emits every update of a window or, with caching, one update per window and transaction. */
     static EmitStrategy onWindowUpdate() {
         return StrategyType.forType(StrategyType.ON_WINDOW_UPDATE);
     }

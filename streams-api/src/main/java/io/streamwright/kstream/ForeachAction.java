@@ -3,10 +3,10 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does something for each record, outside of the program: what it does is not undone when a transaction is aborted, and it is done
- * again when the record is read again.
+ * Performs a side effect for each record. The effect is not rolled back when a transaction aborts, and is repeated when
+ * the record is reprocessed.
  *
- * <p>Called by any worker: it must be thread-safe.
+ * <p>Must be thread-safe: any worker thread may call it.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -14,11 +14,6 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ForeachAction<K extends @Nullable Object, V extends @Nullable Object> {
 
-    /**
-     * Looks at one record.
-     *
-     * @param key the record's key; not to be changed
-     * @param value the record's value; not to be changed
-     */
+    /** Performs the action on a record. Must not modify the key or value. */
     void apply(K key, V value);
 }

@@ -3,14 +3,12 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of the latest value of each key of a whole topic, of which every instance of the application keeps a full copy.
+ * A table that is fully replicated to every instance of the application.
  *
- * <p>All partitions of the topic are read, committed records only, before the first record of a stream is processed; then the table
- * follows the topic on its own. So a stream can be joined with it by any key and whatever the number of its partitions, and which row
- * a record meets depends on when both come, not on their timestamps. See {@link KStream#join(GlobalKTable, KeyValueMapper,
- * ValueJoiner)}.
- *
- * <p>Immutable.
+ * <p>The committed records of all partitions are loaded before stream processing starts. After that, the table is
+ * updated independently of the tasks. A stream can therefore join it on any key, without co-partitioning. Lookups see
+ * the row that is current at processing time, regardless of timestamps. See {@link KStream#join(GlobalKTable,
+ * KeyValueMapper, ValueJoiner)}.
  *
  * @param <K> the keys
  * @param <V> the values

@@ -17,7 +17,7 @@ public class Grouped<K extends @Nullable Object, V extends @Nullable Object> imp
     /** Serde of the values; null: the configured default. */
     protected final @Nullable Serde<V> valueSerde;
 
-    /** Start of the repartition topic's name; null: the name of the store that the groups go to. */
+    /** The prefix of the repartition topic's name; null to use the name of the aggregation's store. */
     protected final @Nullable String name;
 
     private Grouped(@Nullable String name, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
@@ -53,11 +53,8 @@ public class Grouped<K extends @Nullable Object, V extends @Nullable Object> imp
     }
 
     /**
-     * Sets everything.
-     *
-     * @param name start of the repartition topic's name; null: generated
-     * @param keySerde null: the configured default
-     * @param valueSerde null: the configured default
+     * Sets the prefix of the repartition topic's name and the serdes. A null name is generated, and a null serde
+     * selects the configured default.
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> Grouped<K, V> with(
             @Nullable String name, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
@@ -70,18 +67,18 @@ public class Grouped<K extends @Nullable Object, V extends @Nullable Object> imp
         return new Grouped<>(null, keySerde, valueSerde);
     }
 
-    /** Returns the same under a name. */
+    /** Returns a copy with the given name. */
     @Override
     public Grouped<K, V> withName(@Nullable String name) {
         return new Grouped<>(name, keySerde, valueSerde);
     }
 
-    /** Returns the same with another key serde; null: the configured default. */
+    /** Returns a copy with the given key serde; null selects the configured default. */
     public Grouped<K, V> withKeySerde(@Nullable Serde<K> keySerde) {
         return new Grouped<>(name, keySerde, valueSerde);
     }
 
-    /** Returns the same with another value serde; null: the configured default. */
+    /** Returns a copy with the given value serde; null selects the configured default. */
     public Grouped<K, V> withValueSerde(@Nullable Serde<V> valueSerde) {
         return new Grouped<>(name, keySerde, valueSerde);
     }

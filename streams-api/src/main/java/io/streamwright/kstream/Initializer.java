@@ -3,15 +3,15 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what an aggregate starts from.
+ * Provides the initial value of an aggregate. If aggregates are mutable, each call must return a new object.
  *
- * <p>Called by any worker: it must be thread-safe, and return a new object each time where the object can change.
+ * <p>Must be thread-safe: any worker thread may call it.
  *
  * @param <VAgg> the aggregates
  */
 @FunctionalInterface
 public interface Initializer<VAgg extends @Nullable Object> {
 
-    /** Returns the aggregate of no records. */
+    /** Returns the initial aggregate. */
     VAgg apply();
 }

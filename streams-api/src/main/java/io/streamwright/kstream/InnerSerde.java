@@ -5,20 +5,19 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the serializer or deserializer inside of a windowed one. Thread-safe: holds nothing. */
+/** Resolves the inner serializer or deserializer of a windowed serde. */
 final class InnerSerde {
 
     private InnerSerde() {}
 
     /**
-     * Returns the one that was given, or else the one that the settings name.
+     * Returns {@code given} or, if that is null, an instance of the configured class.
      *
-     * @param setting the setting's name; its value is a class, or a class's name
-     * @param type serializer or deserializer
-     * @param given null: the settings name one
-     * @throws ConfigException if there is none, both say different things, or it cannot be made
+     * @param setting the name of a setting whose value is a class or class name
+     * @param type the serializer or deserializer interface
+     * @throws ConfigException if neither is present, they conflict, or the class cannot be instantiated
      */
-    @SuppressWarnings("unchecked") // what the keys are is the settings' matter
+    @SuppressWarnings("unchecked") // the configuration determines the key type
     static <T> T configured(Map<String, ?> configs, String setting, Class<? super T> type, @Nullable T given) {
         Object value = configs.get(setting);
         if (value == null) {

@@ -46,21 +46,21 @@ public class JoinWindows extends Windows<Window> {
     }
 
     /**
-     * Returns windows that take no record behind their end.
+     * Returns join windows without a grace period.
      *
-     * @param timeDifference how far apart records may be, in both directions
-     * @throws IllegalArgumentException if it is negative, or a long cannot tell it in ms
+     * @param timeDifference the maximum timestamp difference, in either direction
+     * @throws IllegalArgumentException if it is negative or overflows a {@code long} in milliseconds
      */
     public static JoinWindows ofTimeDifferenceWithNoGrace(Duration timeDifference) {
         return ofTimeDifferenceAndGrace(timeDifference, Duration.ofMillis(NO_GRACE_PERIOD));
     }
 
     /**
-     * Returns windows that take records until stream time has passed their end by a grace period.
+     * Returns join windows that accept records until stream time passes their end plus the grace period.
      *
-     * @param timeDifference how far apart records may be, in both directions
+     * @param timeDifference the maximum timestamp difference, in either direction
      * @param afterWindowEnd the grace period
-     * @throws IllegalArgumentException if one is negative, or a long cannot tell it in ms
+     * @throws IllegalArgumentException if either is negative or overflows a {@code long} in milliseconds
      */
     public static JoinWindows ofTimeDifferenceAndGrace(Duration timeDifference, Duration afterWindowEnd) {
         long differenceMs = Periods.ms(timeDifference, "timeDifference");
@@ -68,27 +68,29 @@ public class JoinWindows extends Windows<Window> {
     }
 
     /**
-     * Returns the same with another limit of how much earlier the other record may be.
+     * Returns a copy with the given limit on how much earlier the other record may be.
      *
-     * @param timeDifference if negative, the other record has to be later by at least that
-     * @throws IllegalArgumentException if the sum of both limits is negative, or a long cannot tell it in ms
+     * @param timeDifference if negative, the other record must be at least that much later
+     * @throws IllegalArgumentException if the sum of both limits is negative or overflows a {@code long} in
+     *     milliseconds
      */
     public JoinWindows before(Duration timeDifference) throws IllegalArgumentException {
         return new JoinWindows(Periods.ms(timeDifference, "timeDifference"), afterMs, graceMs);
     }
 
     /**
-     * Returns the same with another limit of how much later the other record may be.
+     * Returns a copy with the given limit on how much later the other record may be.
      *
-     * @param timeDifference if negative, the other record has to be earlier by at least that
-     * @throws IllegalArgumentException if the sum of both limits is negative, or a long cannot tell it in ms
+     * @param timeDifference if negative, the other record must be at least that much earlier
+     * @throws IllegalArgumentException if the sum of both limits is negative or overflows a {@code long} in
+     *     milliseconds
      */
     public JoinWindows after(Duration timeDifference) throws IllegalArgumentException {
         return new JoinWindows(beforeMs, Periods.ms(timeDifference, "timeDifference"), graceMs);
     }
 
     /**
-     * Is of no use: each record has a window of its own.
+     * Not supported, because join windows are relative to each record.
      *
      * @throws UnsupportedOperationException always
      */

@@ -21,13 +21,13 @@ public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, 
     /** Serde of the stream's values; null: the stream's, else the configured default. */
     protected final @Nullable Serde<VLeft> leftValueSerde;
 
-    /** Serde of the table's values; left aside, as the table has its own. */
+    /** The table's value serde; ignored, because the table has its own. */
     protected final @Nullable Serde<VRight> rightValueSerde;
 
     /** The join's name, with which that of the repartition topic starts; null: generated. */
     protected final @Nullable String name;
 
-    /** How long records wait for rows that are late; null: not at all. */
+    /** How long stream records are buffered to wait for out-of-order table updates; null for no buffering. */
     protected final @Nullable Duration gracePeriod;
 
     private Joined(
@@ -48,7 +48,7 @@ public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, 
         this(joined.keySerde, joined.leftValueSerde, joined.rightValueSerde, joined.name, joined.gracePeriod);
     }
 
-    /** Sets the serdes; null: those that the stream knows, else the configured defaults. */
+    /** Sets the serdes. A null serde is inherited from upstream, or else from the configuration. */
     public static <K extends @Nullable Object, VLeft extends @Nullable Object, VRight extends @Nullable Object>
             Joined<K, VLeft, VRight> with(
                     @Nullable Serde<K> keySerde,
@@ -57,7 +57,7 @@ public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, 
         return new Joined<>(keySerde, leftValueSerde, rightValueSerde, null, null);
     }
 
-    /** Sets serdes and name; null: those that the stream knows, a generated name. */
+    /** Sets the serdes and name. A null serde is inherited from the stream, and a null name is generated. */
     public static <K extends @Nullable Object, VLeft extends @Nullable Object, VRight extends @Nullable Object>
             Joined<K, VLeft, VRight> with(
                     @Nullable Serde<K> keySerde,
@@ -68,13 +68,12 @@ public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, 
     }
 
     /**
-     * Sets everything.
+     * Sets all options. A null serde is inherited from the stream, or else from the configuration.
      *
-     * @param keySerde null: the stream's, else the configured default
-     * @param leftValueSerde null: the stream's, else the configured default
-     * @param rightValueSerde left aside, as the table has its own
-     * @param name null: generated
-     * @param gracePeriod how long records wait for rows that are late, for versioned tables only; null: not at all
+     * @param rightValueSerde ignored, because the table has its own
+     * @param name null to generate one
+     * @param gracePeriod how long stream records wait for out-of-order updates of a versioned table; null for no
+     *     buffering
      */
     public static <K extends @Nullable Object, VLeft extends @Nullable Object, VRight extends @Nullable Object>
             Joined<K, VLeft, VRight> with(
@@ -110,28 +109,28 @@ public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, 
         return new Joined<>(null, null, null, name, null);
     }
 
-    /** Returns the same with another key serde. */
+    /** Returns a copy with the given key serde. */
     public Joined<K, VLeft, VRight> withKeySerde(@Nullable Serde<K> keySerde) {
         return new Joined<>(keySerde, leftValueSerde, rightValueSerde, name, gracePeriod);
     }
 
-    /** Returns the same with another serde of the stream's values. */
+    /** Returns a copy with the given value serde for the left stream. */
     public Joined<K, VLeft, VRight> withValueSerde(@Nullable Serde<VLeft> leftValueSerde) {
         return new Joined<>(keySerde, leftValueSerde, rightValueSerde, name, gracePeriod);
     }
 
-    /** Returns the same with another serde of the table's values. */
+    /** Returns a copy with the given value serde for the table. */
     public Joined<K, VLeft, VRight> withOtherValueSerde(@Nullable Serde<VRight> rightValueSerde) {
         return new Joined<>(keySerde, leftValueSerde, rightValueSerde, name, gracePeriod);
     }
 
-    /** Returns the same under a name. */
+    /** Returns a copy with the given name. */
     @Override
     public Joined<K, VLeft, VRight> withName(@Nullable String name) {
         return new Joined<>(keySerde, leftValueSerde, rightValueSerde, name, gracePeriod);
     }
 
-    /** Returns the same with another grace period. */
+    /** Returns a copy with the given grace period. */
     public Joined<K, VLeft, VRight> withGracePeriod(@Nullable Duration gracePeriod) {
         return new Joined<>(keySerde, leftValueSerde, rightValueSerde, name, gracePeriod);
     }

@@ -5,10 +5,10 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a stream by groups, to be aggregated: each record changes the aggregate of its key. Records without a key or a
- * value are dropped. The time of an aggregate is the highest of its records' timestamps.
+ * A stream grouped by key for aggregation. Records with a null key or value are dropped. An aggregate has the highest
+ * timestamp of its records.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  *
  * @param <K> the keys of the groups
  * @param <V> the values
@@ -74,11 +74,8 @@ public interface KGroupedStream<K extends @Nullable Object, V extends @Nullable 
     /**
      * Aggregates the records of each key.
      *
-     * @param initializer what an aggregate starts from, also after it was removed
-     * @param aggregator adds a record
-     * @param named the operator's name
-     * @param materialized how the aggregates are kept
-     * @return the aggregates
+     * @param initializer provides the initial aggregate, also after the key was deleted
+     * @param materialized configures the result's state store
      */
     <VOut extends @Nullable Object> KTable<K, VOut> aggregate(
             Initializer<VOut> initializer,
@@ -86,37 +83,22 @@ public interface KGroupedStream<K extends @Nullable Object, V extends @Nullable 
             Named named,
             Materialized<K, VOut, KeyValueStore<Bytes, byte[]>> materialized);
 
-    /**
-     * Cuts time into windows, so that records are aggregated by key and window.
-     *
-     * @param windows which windows a time is in
-     * @return the groups by window
-     */
+    /** Windows the records so that they are aggregated per key and time window. */
     <W extends Window> TimeWindowedKStream<K, V> windowedBy(Windows<W> windows);
 
     /**
-     * Lets windows begin and end with the records, so that records are aggregated with those that are near them in time.
-     *
-     * <p>Records without a value are dropped, as are those without a key.
-     *
-     * @param windows how far the records of a window may be apart
-     * @return the groups by window
+     * Windows the records so that they are aggregated per key and sliding window. Records with a null key or value are
+     * dropped.
      */
     TimeWindowedKStream<K, V> windowedBy(SlidingWindows windows);
 
-    /**
-     * Lets sessions begin and end with the records, so that records are aggregated with those that follow each other closely.
-     *
-     * @param windows how far records of a session may be apart
-     * @return the groups by session
-     */
+    /** Windows the records so that they are aggregated per key and session. */
     SessionWindowedKStream<K, V> windowedBy(SessionWindows windows);
 
     /**
-     * Begins a table that several grouped streams are aggregated into (KIP-150).
+     * Starts a cogroup, which aggregates several grouped streams into one table (KIP-150).
      *
-     * @param aggregator adds a record of this stream
-     * @return the groups, with this stream alone; more are added there
+     * @param aggregator adds a record of this stream to the aggregate
      */
     <VOut extends @Nullable Object> CogroupedKStream<K, VOut> cogroup(
             Aggregator<? super K, ? super V, VOut> aggregator);

@@ -5,10 +5,10 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a table by groups, to be aggregated: a row that changes is taken out of its group's aggregate as it was, and added as
- * it is. The time of an aggregate is the highest of its updates' timestamps.
+ * A table regrouped for aggregation. When a row changes, its old value is subtracted from its group's aggregate and its
+ * new value is added. An aggregate has the highest timestamp of its updates.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  *
  * @param <K> the keys of the groups
  * @param <V> the values
@@ -77,12 +77,10 @@ public interface KGroupedTable<K extends @Nullable Object, V extends @Nullable O
     /**
      * Aggregates the rows of each group.
      *
-     * @param initializer what an aggregate starts from, also after it was removed
-     * @param adder adds a row
-     * @param subtractor takes a row out, as it was when it was added
-     * @param named the operator's name
-     * @param materialized how the aggregates are kept
-     * @return the aggregates
+     * @param initializer provides the initial aggregate, also after the key was deleted
+     * @param adder adds a row's new value
+     * @param subtractor subtracts a row's old value
+     * @param materialized configures the result's state store
      */
     <VR extends @Nullable Object> KTable<K, VR> aggregate(
             Initializer<VR> initializer,

@@ -13,18 +13,17 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of records that are each a fact of their own, as opposed to the updates of a {@link KTable}.
+ * A stream of independent events, as opposed to the updates of a {@link KTable}.
  *
- * <p>A call adds an operator to the program and returns its output; nothing runs yet. An operator without a name gets one from its
- * kind and its place in the program. An operator that may change keys marks its output: where keys matter downstream, as in
- * groupings and tables, the output goes through a repartition topic first. Operators that change only values keep the key, and need
- * none.
+ * <p>Each call adds an operator to the topology and returns its output; nothing runs yet. Unnamed operators are named
+ * after their type and position. After an operator that may change keys, the stream is repartitioned before a key-based
+ * operation such as a grouping or a conversion to a table. Operators that change only values cause no repartitioning.
  *
- * <p>What a function of the program throws goes to the task's processing handler unchanged. {@code null} where an argument is not
- * allowed to be null is a {@link NullPointerException}; a name that cannot be part of a topic's name is a
- * {@link io.streamwright.errors.TopologyException}.
+ * <p>Exceptions from user code go unchanged to the processing exception handler. A null argument that is not allowed
+ * causes a {@link NullPointerException}. A name that is not valid in a topic name causes a {@link
+ * io.streamwright.errors.TopologyException}.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -36,13 +35,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return filter(predicate, Named.unnamed());
     }
 
-    /**
-     * Keeps the records that satisfy the predicate.
-     *
-     * @param predicate decides
-     * @param named the operator's name
-     * @return the records kept, with the serdes of this stream
-     */
+    /** Keeps the records that satisfy the predicate. The result inherits this stream's serdes. */
     KStream<K, V> filter(Predicate<? super K, ? super V> predicate, Named named);
 
     /** Drops the records that satisfy the predicate. */
@@ -50,13 +43,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return filterNot(predicate, Named.unnamed());
     }
 
-    /**
-     * Drops the records that satisfy the predicate.
-     *
-     * @param predicate decides
-     * @param named the operator's name
-     * @return the records kept, with the serdes of this stream
-     */
+    /** Drops the records that satisfy the predicate. The result inherits this stream's serdes. */
     KStream<K, V> filterNot(Predicate<? super K, ? super V> predicate, Named named);
 
     /** Gives each record a new key. */
@@ -104,24 +91,22 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     <VOut extends @Nullable Object> KStream<K, VOut> mapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends VOut> mapper, Named named);
 
-    /** Makes a new record of each. */
+    /** Maps each record to a new key and value. */
     default <KOut extends @Nullable Object, VOut extends @Nullable Object> KStream<KOut, VOut> map(
             KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KOut, ? extends VOut>> mapper) {
         return map(mapper, Named.unnamed());
     }
 
     /**
-     * Makes a new record of each; timestamp and headers stay.
+     * Maps each record to a new key and value, keeping its timestamp and headers.
      *
-     * @param mapper makes key and value; null is refused, as a record cannot be dropped here
-     * @param named the operator's name
-     * @return the new records
+     * @param mapper must not return null; this operator cannot drop records
      */
     <KOut extends @Nullable Object, VOut extends @Nullable Object> KStream<KOut, VOut> map(
             KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KOut, ? extends VOut>> mapper,
             Named named);
 
-    /** Makes any number of records of each. */
+    /** Maps each record to zero or more records. */
     default <KOut extends @Nullable Object, VOut extends @Nullable Object> KStream<KOut, VOut> flatMap(
             KeyValueMapper<? super K, ? super V, ? extends Iterable<? extends KeyValue<? extends KOut, ? extends VOut>>>
                     mapper) {
@@ -129,24 +114,21 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * Makes any number of records of each; all get its timestamp and headers.
-     *
-     * @param mapper makes the pairs of key and value
-     * @param named the operator's name
-     * @return the new records, in the order of the iterables
+     * Maps each record to zero or more records, which keep its timestamp and headers and are emitted in iteration
+     * order.
      */
     <KOut extends @Nullable Object, VOut extends @Nullable Object> KStream<KOut, VOut> flatMap(
             KeyValueMapper<? super K, ? super V, ? extends Iterable<? extends KeyValue<? extends KOut, ? extends VOut>>>
                     mapper,
             Named named);
 
-    /** Makes any number of records, with the same key, of each. */
+    /** Maps each record to zero or more records with the same key. */
     default <VOut extends @Nullable Object> KStream<K, VOut> flatMapValues(
             ValueMapper<? super V, ? extends Iterable<? extends VOut>> mapper) {
         return flatMapValues(mapper, Named.unnamed());
     }
 
-    /** Makes any number of records, with the same key, of each. */
+    /** Maps each record to zero or more records with the same key. */
     default <VOut extends @Nullable Object> KStream<K, VOut> flatMapValues(
             ValueMapper<? super V, ? extends Iterable<? extends VOut>> mapper, Named named) {
         requireNonNull(mapper, "mapper");
@@ -154,102 +136,86 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return flatMapValues(withKey, named);
     }
 
-    /** Makes any number of records, with the same key, of each. */
+    /** Maps each record to zero or more records with the same key. */
     default <VOut extends @Nullable Object> KStream<K, VOut> flatMapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends Iterable<? extends VOut>> mapper) {
         return flatMapValues(mapper, Named.unnamed());
     }
 
     /**
-     * Makes any number of records, with the same key, of each; all get its timestamp and headers.
-     *
-     * @param mapper makes the values
-     * @param named the operator's name
-     * @return the new records, in the order of the iterables, with the key serde of this stream
+     * Maps each record to zero or more records with the same key, timestamp and headers, emitted in iteration order.
+     * The result inherits this stream's key serde.
      */
     <VOut extends @Nullable Object> KStream<K, VOut> flatMapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends Iterable<? extends VOut>> mapper, Named named);
 
-    /**
-     * Prints each record.
-     *
-     * @param printed where to and how
-     */
+    /** Prints each record to the given destination. */
     void print(Printed<K, V> printed);
 
-    /** Does something for each record, and ends the stream there. */
+    /** Performs an action for each record, as a terminal operation. */
     default void foreach(ForeachAction<? super K, ? super V> action) {
         foreach(action, Named.unnamed());
     }
 
-    /**
-     * Does something for each record, and ends the stream there.
-     *
-     * @param action what is done; not undone by an abort
-     * @param named the operator's name
-     */
+    /** Performs an action for each record, as a terminal operation. An abort does not undo the action. */
     void foreach(ForeachAction<? super K, ? super V> action, Named named);
 
-    /** Does something for each record, and passes it on. */
+    /** Performs an action for each record and forwards the record unchanged. */
     default KStream<K, V> peek(ForeachAction<? super K, ? super V> action) {
         return peek(action, Named.unnamed());
     }
 
     /**
-     * Does something for each record, and passes it on.
-     *
-     * @param action what is done; not undone by an abort
-     * @param named the operator's name
-     * @return the records as they are, with the serdes of this stream
+     * Performs an action for each record and forwards the record unchanged. An abort does not undo the action. The
+     * result inherits this stream's serdes.
      */
     KStream<K, V> peek(ForeachAction<? super K, ? super V> action, Named named);
 
-    /** Passes the first record of each key within a window of time, and drops the others. */
+    /** Deduplicates by key, forwarding only the first record within the time window. */
     default KStream<K, V> distinct(Duration window) {
         return distinct(window, Named.unnamed());
     }
 
-    /** Passes the first record of each key within a window of time, and drops the others. */
+    /** Deduplicates by key, forwarding only the first record within the time window. */
     default KStream<K, V> distinct(Duration window, Named named) {
         return distinct(window, named, Materialized.with(null, null));
     }
 
-    /** Passes the first record of each key within a window of time, and drops the others. */
+    /** Deduplicates by key, forwarding only the first record within the time window. */
     default KStream<K, V> distinct(Duration window, Materialized<K, byte[], WindowStore<Bytes, byte[]>> materialized) {
         return distinct(window, Named.unnamed(), materialized);
     }
 
     /**
-     * Passes the first record of each key within a window of time, and drops the others; of Streamwright's own, not in Kafka Streams.
+     * Deduplicates by key, forwarding only the first record within the time window. This is a Streamwright extension.
      *
-     * <p>A record is a duplicate if one with the same key was passed on whose timestamp differs by the window or less, before or after
-     * its own. First is what comes first, whatever the timestamps; a record that was dropped makes no other a duplicate. What is passed
-     * on keeps its timestamp and headers. What was passed on is known exactly once with the transaction, also after an abort or a crash.
+     * <p>A record is a duplicate if its timestamp is within {@code window}, inclusive and in either direction, of a
+     * forwarded record with the same key. "First" refers to arrival order, and dropped records do not extend the
+     * window. Forwarded records keep their timestamps and headers. The state is transactional, so deduplication stays
+     * exact after an abort or crash.
      *
-     * <p>Records without a key are dropped, as nothing tells them apart. A record is too late, and is dropped, if its timestamp lies more
-     * than the window behind the newest that was passed on in its partition: what came near it may be forgotten. A longer retention
-     * of the store lets records be later, by what it is longer than twice the window and a millisecond. So the store holds what was
-     * passed on in the last two windows.
+     * <p>Records with a null key are dropped. A record more than {@code window} behind the newest forwarded record of
+     * its partition is dropped as late, because the state needed to check it may have expired. By default the store
+     * retains twice the window plus one millisecond; any additional retention allows that much more lateness.
      *
-     * <p>Where keys may have changed, the stream goes through a topic of the application's own first, so that equal keys meet.
+     * <p>The stream is repartitioned first if its keys may have changed.
      *
-     * @param window the greatest difference of timestamps between duplicates, at least one millisecond
-     * @param named the operator's name
-     * @param materialized the store's name or supplier, key serde, changelog and retention; its values are empty. A supplier's retention
-     *     counts instead of {@code withRetention}
-     * @return the records that are no duplicates, with the serdes of this stream
+     * @param window the maximum timestamp difference between duplicates, at least one millisecond
+     * @param materialized configures the store, whose values are empty; a supplier's retention overrides {@code
+     *     withRetention}
+     * @return the deduplicated stream, with this stream's serdes
      * @throws IllegalArgumentException if the window is too short, or the retention not longer than it
      */
     KStream<K, V> distinct(
             Duration window, Named named, Materialized<K, byte[], WindowStore<Bytes, byte[]>> materialized);
 
-    /** Passes the first record of each identity within a window of time, and drops the others. */
+    /** Deduplicates by an extracted id, forwarding only the first record within the time window. */
     default <I extends @Nullable Object> KStream<K, V> distinct(
             Duration window, KeyValueMapper<? super K, ? super V, ? extends I> identity) {
         return distinct(window, identity, Materialized.with(null, null));
     }
 
-    /** Passes the first record of each identity within a window of time, and drops the others. */
+    /** Deduplicates by an extracted id, forwarding only the first record within the time window. */
     default <I extends @Nullable Object> KStream<K, V> distinct(
             Duration window,
             KeyValueMapper<? super K, ? super V, ? extends I> identity,
@@ -258,19 +224,15 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * The same for records that are told apart by something else than their keys.
+     * Deduplicates like {@link #distinct(Duration, Named, Materialized)}, but by an id extracted from each record.
      *
-     * <p>Identities are compared within the partition of the record's key, and so across the keys of that partition: the stream stays
-     * partitioned by key. To compare them everywhere, make the identity the key ({@link #selectKey}); to tell keys apart, make the
-     * key part of the identity.
+     * <p>The stream stays partitioned by key, so ids are compared across all keys of one partition. To deduplicate
+     * globally, make the id the key with {@link #selectKey}. To deduplicate per key, include the key in the id.
      *
-     * @param window as above
-     * @param identity returns what a record is told from others by, of its key and value as they are, which may be null; null: the
-     *     record is dropped
-     * @param named the operator's name
-     * @param materialized as above; the key serde is that of the identities, null: the configured default for keys
-     * @return the records that are no duplicates, with the serdes of this stream
-     * @throws IllegalArgumentException as above
+     * @param identity extracts the id from the key and value, which may be null; a null id drops the record
+     * @param materialized configures the store; its key serde serializes the ids and defaults to the configured key
+     *     serde
+     * @throws IllegalArgumentException if the window is under one millisecond, or the retention does not exceed it
      */
     <I extends @Nullable Object> KStream<K, V> distinct(
             Duration window,
@@ -284,38 +246,31 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * Splits the stream into branches, of which each record takes at most one.
+     * Splits the stream into branches. Each record goes to at most one branch.
      *
-     * @param named the name of the splitting node, and the start of the branches' names
-     * @return where to add the branches
+     * @param named the name of the splitting node and the prefix of the branch names
      */
     BranchedKStream<K, V> split(Named named);
 
-    /** Puts two streams together. */
+    /** Merges this stream with another. */
     default KStream<K, V> merge(KStream<K, V> stream) {
         return merge(stream, Named.unnamed());
     }
 
     /**
-     * Puts two streams together. The records of each keep their order; how the two mix is not said.
-     *
-     * @param stream the other stream, of the same program
-     * @param named the operator's name
-     * @return all records of both
+     * Merges this stream with another of the same builder. Each stream's records keep their order; the interleaving is
+     * unspecified.
      */
     KStream<K, V> merge(KStream<K, V> stream, Named named);
 
-    /** Sends the stream through a topic of the application's own. */
+    /** Repartitions the stream through an internal topic. */
     default KStream<K, V> repartition() {
         return repartition(Repartitioned.as(null));
     }
 
     /**
-     * Sends the stream through a topic of the application's own, so that records with equal keys meet in one task. Records without
-     * a key are dropped.
-     *
-     * @param repartitioned the topic's name, partitions and serdes
-     * @return the stream as read from the topic
+     * Repartitions the stream through an internal topic, so that equal keys reach the same task. Records with a null
+     * key are dropped.
      */
     KStream<K, V> repartition(Repartitioned<K, V> repartitioned);
 
@@ -345,27 +300,25 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
      */
     void to(TopicNameExtractor<K, V> topicExtractor, Produced<K, V> produced);
 
-    /** Takes the records as updates of a table. */
+    /** Converts this stream to a table, treating each record as an update. */
     default KTable<K, V> toTable() {
         return toTable(Named.unnamed());
     }
 
-    /** Takes the records as updates of a table. */
+    /** Converts this stream to a table, treating each record as an update. */
     default KTable<K, V> toTable(Named named) {
         return toTable(named, Materialized.with(null, null));
     }
 
-    /** Takes the records as updates of a table. */
+    /** Converts this stream to a table, treating each record as an update. */
     default KTable<K, V> toTable(Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         return toTable(Named.unnamed(), materialized);
     }
 
     /**
-     * Takes the records as updates of a table: a record without a value deletes its key, one without a key is dropped.
+     * Converts this stream to a table. A null value deletes its key, and records with a null key are dropped.
      *
-     * @param named the operator's name
-     * @param materialized how the table is kept
-     * @return the table
+     * @param materialized configures the result's state store
      */
     KTable<K, V> toTable(Named named, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized);
 
@@ -373,10 +326,9 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     KGroupedStream<K, V> groupByKey();
 
     /**
-     * Groups the records by their keys.
+     * Groups the records by their existing keys.
      *
-     * @param grouped the serdes, which are not taken from this stream then, and the repartition topic's name
-     * @return the groups
+     * @param grouped the repartition topic's name and the serdes, which replace those of this stream
      */
     KGroupedStream<K, V> groupByKey(Grouped<K, V> grouped);
 
@@ -459,14 +411,13 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * Joins each record with the row that the table has for its key when the record is processed; later updates of the row change
-     * nothing. A record without a row has no result; one without a key or a value is dropped.
+     * Inner-joins each record with the table's row for its key. Later table updates produce no results. Records with a
+     * null key or value are dropped.
      *
-     * @param table the table, of the same program and with equally many partitions; it is kept, or those that it is made of
-     * @param joiner makes the results
-     * @param joined serdes and name
-     * @return the results, under the keys and with the timestamps and headers of the records
-     * @throws IllegalArgumentException if the table is of another program, or if there is a grace period, which needs a versioned table
+     * @param table a co-partitioned table of the same builder; the join materializes it or its upstream tables
+     * @return the results, with the keys, timestamps and headers of the stream records
+     * @throws IllegalArgumentException if the table belongs to a different builder, or a grace period is set and the
+     *     table is not versioned
      */
     <VTable extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(
             KTable<K, VTable> table,
@@ -492,27 +443,26 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             ValueJoiner<? super V, ? super @Nullable VTable, ? extends VOut> joiner,
             Joined<K, V, VTable> joined) {
         requireNonNull(joiner, "joiner");
-        @SuppressWarnings("NullAway") // does not see that what is above a nullable type takes null
+        @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
         ValueJoinerWithKey<K, V, @Nullable VTable, VOut> withKey = (key, value, row) -> joiner.apply(value, row);
         return leftJoin(table, withKey, joined);
     }
 
     /**
-     * Joins each record with the row that the table has for its key when the record is processed, or with null where there is none,
-     * as for a record without a key. A record without a value is dropped.
+     * Left-joins each record with the table's row for its key. The joiner receives null if there is no row or the key
+     * is null. Later table updates produce no results. Records with a null value are dropped.
      *
-     * @param table the table, of the same program and with equally many partitions; it is kept, or those that it is made of
-     * @param joiner makes the results
-     * @param joined serdes and name
-     * @return the results, under the keys and with the timestamps and headers of the records
-     * @throws IllegalArgumentException if the table is of another program, or if there is a grace period, which needs a versioned table
+     * @param table a co-partitioned table of the same builder; the join materializes it or its upstream tables
+     * @return the results, with the keys, timestamps and headers of the stream records
+     * @throws IllegalArgumentException if the table belongs to a different builder, or a grace period is set and the
+     *     table is not versioned
      */
     <VTable extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(
             KTable<K, VTable> table,
             ValueJoinerWithKey<? super K, ? super V, ? super @Nullable VTable, ? extends VOut> joiner,
             Joined<K, V, VTable> joined);
 
-    /** Joins each record with those of the other stream that have the same key and are near in time. */
+    /** Performs a windowed inner join with another stream. */
     default <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(
             KStream<K, VRight> otherStream,
             ValueJoiner<? super V, ? super VRight, ? extends VOut> joiner,
@@ -520,7 +470,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return join(otherStream, joiner, windows, StreamJoined.with(null, null, null));
     }
 
-    /** Joins each record with those of the other stream that have the same key and are near in time, with a joiner that looks at the key. */
+    /** Performs a windowed inner join with another stream, passing the key to the joiner. */
     default <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(
             KStream<K, VRight> otherStream,
             ValueJoinerWithKey<? super K, ? super V, ? super VRight, ? extends VOut> joiner,
@@ -528,7 +478,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return join(otherStream, joiner, windows, StreamJoined.with(null, null, null));
     }
 
-    /** Joins each record with those of the other stream that have the same key and are near in time, with serdes, names and stores. */
+    /** Performs a windowed inner join with another stream. */
     default <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(
             KStream<K, VRight> otherStream,
             ValueJoiner<? super V, ? super VRight, ? extends VOut> joiner,
@@ -540,18 +490,16 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * Joins each record with those of the other stream that have the same key and are near in time. A record without a key or a value is
-     * dropped.
+     * Performs a windowed inner join with another stream. Records with a null key or value are dropped.
      *
-     * <p>A record that is late joins what its store still has: records are kept for the size of the windows and their grace period.
+     * <p>Records are retained for the window size plus the grace period. A late record joins those that are still
+     * retained.
      *
-     * @param otherStream a stream of the same program, with equally many partitions; it may be this one
-     * @param joiner makes the results
-     * @param windows how far apart in time the records may be, and how long late ones are waited for
-     * @param streamJoined serdes, names and stores
-     * @return the results, under the keys of the records; each has the larger of both timestamps, and the headers of the record that
-     *     came second
-     * @throws IllegalArgumentException if the other stream is of another program
+     * @param otherStream a co-partitioned stream of the same builder; may be this stream
+     * @param windows the maximum timestamp difference and the grace period
+     * @return the results, each with the join key, the larger of the two timestamps and the headers of the record that
+     *     arrived second
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      * @throws io.streamwright.errors.TopologyException if a store that was given does not fit the windows
      */
     <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(
@@ -560,7 +508,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined);
 
-    /** Joins each record with those of the other stream that have the same key and are near in time, or with null. */
+    /** Performs a windowed left join with another stream. */
     default <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(
             KStream<K, VRight> otherStream,
             ValueJoiner<? super V, ? super @Nullable VRight, ? extends VOut> joiner,
@@ -568,7 +516,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return leftJoin(otherStream, joiner, windows, StreamJoined.with(null, null, null));
     }
 
-    /** Joins each record with those of the other stream that have the same key and are near in time, or with null, with a joiner that looks at the key. */
+    /** Performs a windowed left join with another stream, passing the key to the joiner. */
     default <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(
             KStream<K, VRight> otherStream,
             ValueJoinerWithKey<? super K, ? super V, ? super @Nullable VRight, ? extends VOut> joiner,
@@ -576,35 +524,34 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return leftJoin(otherStream, joiner, windows, StreamJoined.with(null, null, null));
     }
 
-    /** Joins each record with those of the other stream that have the same key and are near in time, or with null, with serdes, names and stores. */
+    /** Performs a windowed left join with another stream. */
     default <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(
             KStream<K, VRight> otherStream,
             ValueJoiner<? super V, ? super @Nullable VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
         requireNonNull(joiner, "joiner");
-        @SuppressWarnings("NullAway") // does not see that what is above a nullable type takes null
+        @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
         ValueJoinerWithKey<K, V, @Nullable VRight, VOut> withKey = (key, left, right) -> joiner.apply(left, right);
         return leftJoin(otherStream, withKey, windows, streamJoined);
     }
 
     /**
-     * Joins each record with those of the other stream that have the same key and are near in time, or with null where there is none.
+     * Performs a windowed left join with another stream.
      *
-     * <p>A record has either results with others or one with null, never both: that comes when stream time has passed the end of the
-     * record's window and the grace period, and from then on nothing is joined with the record. A late record whose window has closed
-     * has its results at once. Stream time is the highest timestamp of a record of both streams that has a key and a value. A record of
-     * this stream without a key is joined with null at once (KIP-962); one without a value is dropped, as is one of the other stream
-     * without a key.
+     * <p>A left record produces either matches or one unmatched result, never both. The unmatched result is emitted
+     * when stream time passes the end of the record's window plus the grace period. A late record whose window has
+     * closed produces its results immediately. Stream time is the highest timestamp among the records of both streams
+     * with a non-null key and value.
      *
-     * @param otherStream a stream of the same program, with equally many partitions; it may be this one
-     * @param joiner makes the results
-     * @param windows how far apart in time the records may be, and how long late ones are waited for
-     * @param streamJoined serdes, names and stores
-     * @return the results, under the keys of the records; each has the larger of both timestamps, and the headers of the record that
-     *     came second; a result of this record
-     *     alone has its timestamp and no headers
-     * @throws IllegalArgumentException if the other stream is of another program
+     * <p>A left record with a null key is emitted immediately as unmatched (KIP-962). Right records with a null key and
+     * all records with a null value are dropped.
+     *
+     * @param otherStream a co-partitioned stream of the same builder; may be this stream
+     * @param windows the maximum timestamp difference and the grace period
+     * @return the results, each with the join key, the larger of the two timestamps and the headers of the record that
+     *     arrived second; an unmatched result has its record's timestamp and no headers
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      * @throws io.streamwright.errors.TopologyException if a store that was given does not fit the windows
      */
     <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(
@@ -613,7 +560,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined);
 
-    /** Joins each record of both streams with those of the other that have the same key and are near in time, or with null. */
+    /** Performs a windowed outer join with another stream. */
     default <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> outerJoin(
             KStream<K, VRight> otherStream,
             ValueJoiner<? super @Nullable V, ? super @Nullable VRight, ? extends VOut> joiner,
@@ -621,7 +568,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return outerJoin(otherStream, joiner, windows, StreamJoined.with(null, null, null));
     }
 
-    /** Joins each record of both streams with those of the other that have the same key and are near in time, or with null, with a joiner that looks at the key. */
+    /** Performs a windowed outer join with another stream, passing the key to the joiner. */
     default <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> outerJoin(
             KStream<K, VRight> otherStream,
             ValueJoinerWithKey<? super K, ? super @Nullable V, ? super @Nullable VRight, ? extends VOut> joiner,
@@ -629,34 +576,30 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return outerJoin(otherStream, joiner, windows, StreamJoined.with(null, null, null));
     }
 
-    /** Joins each record of both streams with those of the other that have the same key and are near in time, or with null, with serdes, names and stores. */
+    /** Performs a windowed outer join with another stream. */
     default <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> outerJoin(
             KStream<K, VRight> otherStream,
             ValueJoiner<? super @Nullable V, ? super @Nullable VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
         requireNonNull(joiner, "joiner");
-        @SuppressWarnings("NullAway") // does not see that what is above a nullable type takes null
+        @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
         ValueJoinerWithKey<K, @Nullable V, @Nullable VRight, VOut> withKey =
                 (key, left, right) -> joiner.apply(left, right);
         return outerJoin(otherStream, withKey, windows, streamJoined);
     }
 
     /**
-     * Joins each record of both streams with those of the other that have the same key and are near in time, or with null where there is
-     * none.
+     * Performs a windowed outer join with another stream.
      *
-     * <p>What {@link #leftJoin(KStream, ValueJoinerWithKey, JoinWindows, StreamJoined)} says of records of this stream holds here for those
-     * of both.
+     * <p>The rules for left records in {@link #leftJoin(KStream, ValueJoinerWithKey, JoinWindows, StreamJoined)} apply
+     * to both streams.
      *
-     * @param otherStream a stream of the same program, with equally many partitions; it may be this one
-     * @param joiner makes the results
-     * @param windows how far apart in time the records may be, and how long late ones are waited for
-     * @param streamJoined serdes, names and stores
-     * @return the results, under the keys of the records; each has the larger of both timestamps, and the headers of the record that
-     *     came second; a result of this record
-     *     alone has its timestamp and no headers
-     * @throws IllegalArgumentException if the other stream is of another program
+     * @param otherStream a co-partitioned stream of the same builder; may be this stream
+     * @param windows the maximum timestamp difference and the grace period
+     * @return the results, each with the join key, the larger of the two timestamps and the headers of the record that
+     *     arrived second; an unmatched result has its record's timestamp and no headers
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      * @throws io.streamwright.errors.TopologyException if a store that was given does not fit the windows
      */
     <VRight extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> outerJoin(
@@ -665,7 +608,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined);
 
-    /** Joins each record with the row that a global table has for a key made of the record. */
+    /** Inner-joins each record with a global table, on a key derived from the record. */
     default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
             KStream<K, VOut> join(
                     GlobalKTable<GlobalKey, GlobalValue> globalTable,
@@ -674,7 +617,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return join(globalTable, keySelector, joiner, Named.unnamed());
     }
 
-    /** Joins each record with the row that a global table has for a key made of the record, with a joiner that looks at both keys. */
+    /** Inner-joins each record with a global table, on a key derived from the record. The joiner receives both keys. */
     default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
             KStream<K, VOut> join(
                     GlobalKTable<GlobalKey, GlobalValue> globalTable,
@@ -685,7 +628,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return join(globalTable, keySelector, joiner, Named.unnamed());
     }
 
-    /** Joins each record with the row that a global table has for a key made of the record, under a name. */
+    /** Inner-joins each record with a global table, on a key derived from the record. */
     default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
             KStream<K, VOut> join(
                     GlobalKTable<GlobalKey, GlobalValue> globalTable,
@@ -699,17 +642,13 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * Joins each record with the row that a global table has, when the record is processed, for a key that is made of the record. Rows
-     * that come later change nothing, whatever their timestamps. A record without a row has no result; one without a value, or of which
-     * no key is made, is dropped.
+     * Inner-joins each record with a global table, on a key derived from the record. Later table updates produce no
+     * results, regardless of their timestamps. Records with a null value or lookup key are dropped.
      *
-     * @param globalTable the table, of the same program
-     * @param keySelector makes the table's key of a record; null for none. Called once for each record that has a value, whose key may be
-     *     null
-     * @param joiner makes the results
-     * @param named the operator's name
-     * @return the results, under the keys and with the timestamps and headers of the records
-     * @throws IllegalArgumentException if the table is of another program
+     * @param keySelector returns the lookup key, or null for none; called once for each record with a non-null value,
+     *     even if its key is null
+     * @return the results, with the keys, timestamps and headers of the stream records
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      */
     <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
             KStream<K, VOut> join(
@@ -720,7 +659,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
                             joiner,
                     Named named);
 
-    /** Joins each record with the row that a global table has for a key made of the record, or with null. */
+    /** Left-joins each record with a global table, on a key derived from the record. */
     default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
             KStream<K, VOut> leftJoin(
                     GlobalKTable<GlobalKey, GlobalValue> globalTable,
@@ -729,7 +668,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return leftJoin(globalTable, keySelector, joiner, Named.unnamed());
     }
 
-    /** Joins each record with the row that a global table has for a key made of the record, or with null, with a joiner that looks at both keys. */
+    /** Left-joins each record with a global table, on a key derived from the record. The joiner receives both keys. */
     default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
             KStream<K, VOut> leftJoin(
                     GlobalKTable<GlobalKey, GlobalValue> globalTable,
@@ -744,7 +683,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return leftJoin(globalTable, keySelector, joiner, Named.unnamed());
     }
 
-    /** Joins each record with the row that a global table has for a key made of the record, or with null, under a name. */
+    /** Left-joins each record with a global table, on a key derived from the record. */
     default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
             KStream<K, VOut> leftJoin(
                     GlobalKTable<GlobalKey, GlobalValue> globalTable,
@@ -752,24 +691,21 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
                     ValueJoiner<? super V, ? super @Nullable GlobalValue, ? extends VOut> joiner,
                     Named named) {
         requireNonNull(joiner, "joiner");
-        @SuppressWarnings("NullAway") // does not see that what is above a nullable type takes null
+        @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
         ValueJoinerWithStreamAndMappedKey<K, @Nullable GlobalKey, V, @Nullable GlobalValue, VOut> withKeys =
                 (key, tableKey, value, row) -> joiner.apply(value, row);
         return leftJoin(globalTable, keySelector, withKeys, named);
     }
 
     /**
-     * Joins each record with the row that a global table has, when the record is processed, for a key that is made of the record; or with
-     * null if there is no such row, or no key. Rows that come later change nothing, whatever their timestamps. A record without a value is
-     * dropped.
+     * Left-joins each record with a global table, on a key derived from the record. The joiner receives null if there
+     * is no row or the lookup key is null. Later table updates produce no results, regardless of their timestamps.
+     * Records with a null value are dropped.
      *
-     * @param globalTable the table, of the same program
-     * @param keySelector makes the table's key of a record; null for none. Called once for each record that has a value, whose key may be
-     *     null
-     * @param joiner makes the results
-     * @param named the operator's name
-     * @return the results, under the keys and with the timestamps and headers of the records
-     * @throws IllegalArgumentException if the table is of another program
+     * @param keySelector returns the lookup key, or null for none; called once for each record with a non-null value,
+     *     even if its key is null
+     * @return the results, with the keys, timestamps and headers of the stream records
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      */
     <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
             KStream<K, VOut> leftJoin(

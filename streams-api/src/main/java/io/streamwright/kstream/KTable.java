@@ -10,13 +10,14 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of the latest value of each key, as a sequence of updates: an update without a value deletes its key.
+ * A table of the latest value of each key, represented as a stream of updates. A null value (tombstone) deletes its
+ * key.
  *
- * <p>A table is kept in a store only if that store is named or if an operator downstream needs to know old values. Updates are taken
- * in the order of the log, also where their timestamps go back. A table whose store has caching passes on one update for each key
- * and transaction; any other, every update.
+ * <p>A table is materialized only if its store is named or a downstream operator needs old values. Updates apply in
+ * offset order, even if their timestamps are out of order. With caching, a table forwards one update per key and
+ * transaction; otherwise it forwards every update.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -29,19 +30,17 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     /** Keeps the rows that satisfy the predicate, under a name. */
     KTable<K, V> filter(Predicate<? super K, ? super V> predicate, Named named);
 
-    /** Keeps the rows that satisfy the predicate, and keeps them in a store if that is named. */
+    /** Keeps the rows that satisfy the predicate. The result is materialized if its store is named. */
     default KTable<K, V> filter(
             Predicate<? super K, ? super V> predicate, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         return filter(predicate, Named.unnamed(), materialized);
     }
 
     /**
-     * Keeps the rows that satisfy the predicate. A row that no longer does is deleted downstream.
+     * Keeps the rows that satisfy the predicate. A row that stops satisfying it is deleted downstream. The result is
+     * materialized if its store is named.
      *
-     * @param predicate decides; not asked about deletions
-     * @param named the operator's name
-     * @param materialized how the result is kept, if its store is named
-     * @return the rows kept
+     * @param predicate not called for tombstones
      */
     KTable<K, V> filter(
             Predicate<? super K, ? super V> predicate,
@@ -54,19 +53,16 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     /** Drops the rows that satisfy the predicate, under a name. */
     KTable<K, V> filterNot(Predicate<? super K, ? super V> predicate, Named named);
 
-    /** Drops the rows that satisfy the predicate, and keeps the others in a store if that is named. */
+    /** Drops the rows that satisfy the predicate. The result is materialized if its store is named. */
     default KTable<K, V> filterNot(
             Predicate<? super K, ? super V> predicate, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         return filterNot(predicate, Named.unnamed(), materialized);
     }
 
     /**
-     * Drops the rows that satisfy the predicate.
+     * Drops the rows that satisfy the predicate. The result is materialized if its store is named.
      *
-     * @param predicate decides; not asked about deletions
-     * @param named the operator's name
-     * @param materialized how the result is kept, if its store is named
-     * @return the rows kept
+     * @param predicate not called for tombstones
      */
     KTable<K, V> filterNot(
             Predicate<? super K, ? super V> predicate,
@@ -96,14 +92,14 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends VR> mapper, Named named);
 
-    /** Gives each row a new value, and keeps the result in a store if that is named. */
+    /** Maps each row to a new value. The result is materialized if its store is named. */
     default <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapper<? super V, ? extends VR> mapper,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
         return mapValues(mapper, Named.unnamed(), materialized);
     }
 
-    /** Gives each row a new value, under a name, and keeps the result in a store if that is named. */
+    /** Maps each row to a new value. The result is materialized if its store is named. */
     default <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapper<? super V, ? extends VR> mapper,
             Named named,
@@ -113,7 +109,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         return mapValues(withKey, named, materialized);
     }
 
-    /** Gives each row a new value, and keeps the result in a store if that is named. */
+    /** Maps each row to a new value. The result is materialized if its store is named. */
     default <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends VR> mapper,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
@@ -121,32 +117,29 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     /**
-     * Gives each row a new value.
+     * Maps each row to a new value. The result is materialized if its store is named.
      *
-     * @param mapper makes the value; not asked about deletions, and deletes the row downstream where it returns null
-     * @param named the operator's name
-     * @param materialized how the result is kept, if its store is named
-     * @return the rows with their new values
+     * @param mapper not called for tombstones; a null result deletes the row downstream
      */
     <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends VR> mapper,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized);
 
-    /** Gives each row the value that a transformer makes. */
+    /** Computes each row's new value with a transformer. */
     default <VR extends @Nullable Object> KTable<K, VR> transformValues(
             ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VR> transformerSupplier,
             String... stateStoreNames) {
         return transformValues(transformerSupplier, Named.unnamed(), stateStoreNames);
     }
 
-    /** Gives each row the value that a transformer makes, under a name. */
+    /** Computes each row's new value with a transformer. */
     <VR extends @Nullable Object> KTable<K, VR> transformValues(
             ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VR> transformerSupplier,
             Named named,
             String... stateStoreNames);
 
-    /** Gives each row the value that a transformer makes, and keeps the result in a store if that is named. */
+    /** Computes each row's new value with a transformer. The result is materialized if its store is named. */
     default <VR extends @Nullable Object> KTable<K, VR> transformValues(
             ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VR> transformerSupplier,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized,
@@ -155,17 +148,14 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     /**
-     * Gives each row the value that a transformer makes, which may use stores.
+     * Computes each row's new value with a transformer that can access state stores. The result is materialized if its
+     * store is named.
      *
-     * <p>The transformer is asked about deletions too. Where the result is not kept, it is asked again for old values and for rows that
-     * joins look up: then what it makes of a row should depend on the row alone, or the result should be kept.
+     * <p>The transformer is also called for tombstones. If the result is not materialized, it is called again for old
+     * values and join lookups, so its output should then depend only on the row.
      *
-     * @param transformerSupplier makes transformers, and may bring their stores
-     * @param materialized how the result is kept, if its store is named
-     * @param named the operator's name
-     * @param stateStoreNames the stores that the transformers use, besides those that their supplier brings; to be added to the program
-     *     before
-     * @return the rows with their new values
+     * @param stateStoreNames the stores used in addition to those the supplier provides; they must already be added to
+     *     the builder
      */
     <VR extends @Nullable Object> KTable<K, VR> transformValues(
             ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VR> transformerSupplier,
@@ -174,44 +164,36 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             String... stateStoreNames);
 
     /**
-     * Holds updates back until stream time says so, and passes on the last one of each key (KIP-328).
+     * Buffers updates and emits only the latest of each key once stream time has advanced far enough (KIP-328).
      *
-     * <p>An update is passed on with the timestamp and the headers of the record that made it, at the record that moves stream time far
-     * enough. What waits belongs to the task's transactions: it is there again after an abort, and after a crash unless the buffer has no
-     * changelog.
+     * <p>An emitted update keeps the timestamp and headers of the record that caused it. The buffer is transactional:
+     * it is rolled back on abort, and restored after a crash if it has a changelog.
      *
-     * @param suppressed for how long, and how much may wait
-     * @return the same rows, each with the value that was passed on last
-     * @throws io.streamwright.errors.TopologyException if updates are to wait for windows to close and the table has none, or if the
-     *     table is versioned
+     * @return a table of the last emitted value of each key
+     * @throws io.streamwright.errors.TopologyException if {@code untilWindowCloses} is used on a table without windows,
+     *     or the table is versioned
      */
     KTable<K, V> suppress(Suppressed<? super K> suppressed);
 
-    /** Takes the updates as records of a stream. */
+    /** Converts this table to a stream of its updates. */
     default KStream<K, V> toStream() {
         return toStream(Named.unnamed());
     }
 
-    /**
-     * Takes the updates as records of a stream; a deletion is a record without a value.
-     *
-     * @param named the operator's name
-     * @return the updates, with the serdes of this table
-     */
+    /** Converts this table to a stream of its updates, with the same serdes. Deletions have a null value. */
     KStream<K, V> toStream(Named named);
 
-    /** Takes the updates as records of a stream, under new keys. */
+    /** Converts this table to a stream of its updates, with new keys. */
     default <KR extends @Nullable Object> KStream<KR, V> toStream(
             KeyValueMapper<? super K, ? super V, ? extends KR> mapper) {
         return toStream(mapper, Named.unnamed());
     }
 
     /**
-     * Takes the updates as records of a stream, under new keys.
+     * Converts this table to a stream of its updates, with new keys.
      *
-     * @param mapper makes the key; also called for deletions
-     * @param named the name of the operator before the change of keys
-     * @return the updates under their new keys
+     * @param mapper computes the key; also called for tombstones
+     * @param named names the conversion, not the key selection
      */
     default <KR extends @Nullable Object> KStream<KR, V> toStream(
             KeyValueMapper<? super K, ? super V, ? extends KR> mapper, Named named) {
@@ -254,15 +236,14 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     /**
-     * Joins the rows of both tables that have the same key. Each update of either table updates the result, with the larger of both
-     * rows' timestamps; the result is deleted with the first of its rows. Both tables are kept, or those that they are made of.
+     * Inner-joins two tables by key. An update of either row updates the result, with the larger of their timestamps.
+     * Deleting either row deletes the result. The join materializes both inputs or their upstream tables.
      *
-     * @param other the right table, of the same program and with equally many partitions
-     * @param joiner makes the results; where it returns null, there is none
-     * @param named start of the names of the operator's nodes
-     * @param materialized how the results are kept, whether their store is named or not
-     * @return the results
-     * @throws IllegalArgumentException if the other table is of another program
+     * @param other a co-partitioned table of the same builder
+     * @param joiner computes the joined value, or null for no result
+     * @param named the prefix of the node names
+     * @param materialized configures the result's store, which is created even if unnamed
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      */
     <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> join(
             KTable<K, VO> other,
@@ -289,15 +270,10 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     /**
-     * Joins all rows of this table with those of the other that have the same key, or with null where there is none. Otherwise as
-     * {@link #join(KTable, ValueJoiner, Named, Materialized)}; the result is deleted with this table's row.
+     * Left-joins two tables by key. Works like {@link #join(KTable, ValueJoiner, Named, Materialized)}, except that the
+     * joiner receives null for a missing right row and the result is deleted when the left row is.
      *
-     * @param other the right table, of the same program and with equally many partitions
-     * @param joiner makes the results; where it returns null, there is none
-     * @param named start of the names of the operator's nodes
-     * @param materialized how the results are kept, whether their store is named or not
-     * @return the results
-     * @throws IllegalArgumentException if the other table is of another program
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      */
     <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> leftJoin(
             KTable<K, VO> other,
@@ -326,15 +302,10 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     /**
-     * Joins all rows of both tables by key, with null for the one that is missing. Otherwise as
-     * {@link #join(KTable, ValueJoiner, Named, Materialized)}; the result is deleted with the last of its rows.
+     * Outer-joins two tables by key. Works like {@link #join(KTable, ValueJoiner, Named, Materialized)}, except that
+     * the joiner receives null for a missing row and the result is deleted when both rows are.
      *
-     * @param other the right table, of the same program and with equally many partitions
-     * @param joiner makes the results; where it returns null, there is none
-     * @param named start of the names of the operator's nodes
-     * @param materialized how the results are kept, whether their store is named or not
-     * @return the results
-     * @throws IllegalArgumentException if the other table is of another program
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      */
     <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> outerJoin(
             KTable<K, VO> other,
@@ -342,7 +313,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized);
 
-    /** Joins each row with the row of the other table that it refers to, by a foreign key in its value. */
+    /** Inner-joins with another table on a foreign key extracted from each row's value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object> KTable<K, VR> join(
             KTable<KO, VO> other,
             Function<? super V, ? extends @Nullable KO> foreignKeyExtractor,
@@ -356,7 +327,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                 Materialized.with(null, null));
     }
 
-    /** Joins each row with the row of the other table that it refers to, by a foreign key in its value, with a name or partitioners. */
+    /** Inner-joins with another table on a foreign key extracted from each row's value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object> KTable<K, VR> join(
             KTable<KO, VO> other,
             Function<? super V, ? extends @Nullable KO> foreignKeyExtractor,
@@ -371,7 +342,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                 Materialized.with(null, null));
     }
 
-    /** Joins each row with the row of the other table that it refers to, by a foreign key in its value, and keeps the results in a store. */
+    /** Inner-joins with another table on a foreign key extracted from each row's value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object> KTable<K, VR> join(
             KTable<KO, VO> other,
             Function<? super V, ? extends @Nullable KO> foreignKeyExtractor,
@@ -386,7 +357,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                 materialized);
     }
 
-    /** Joins each row with the row of the other table that it refers to, by a foreign key in its value, with a name or partitioners, and keeps the results in a store. */
+    /** Inner-joins with another table on a foreign key extracted from each row's value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object> KTable<K, VR> join(
             KTable<KO, VO> other,
             Function<? super V, ? extends @Nullable KO> foreignKeyExtractor,
@@ -397,7 +368,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         return join(other, (key, value) -> foreignKeyExtractor.apply(value), joiner, tableJoined, materialized);
     }
 
-    /** Joins each row with the row of the other table that it refers to, by a foreign key in its key and value. */
+    /** Inner-joins with another table on a foreign key extracted from each row's key and value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object> KTable<K, VR> join(
             KTable<KO, VO> other,
             BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKeyExtractor,
@@ -405,7 +376,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         return join(other, foreignKeyExtractor, joiner, TableJoined.with(null, null), Materialized.with(null, null));
     }
 
-    /** Joins each row with the row of the other table that it refers to, by a foreign key in its key and value, with a name or partitioners. */
+    /** Inner-joins with another table on a foreign key extracted from each row's key and value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object> KTable<K, VR> join(
             KTable<KO, VO> other,
             BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKeyExtractor,
@@ -414,7 +385,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         return join(other, foreignKeyExtractor, joiner, tableJoined, Materialized.with(null, null));
     }
 
-    /** Joins each row with the row of the other table that it refers to, by a foreign key in its key and value, and keeps the results in a store. */
+    /** Inner-joins with another table on a foreign key extracted from each row's key and value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object> KTable<K, VR> join(
             KTable<KO, VO> other,
             BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKeyExtractor,
@@ -424,20 +395,20 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     /**
-     * Joins each row with the row of the other table that it refers to, by a foreign key in its key and value (KIP-213, KIP-1104).
+     * Inner-joins with another table on a foreign key extracted from each row's key and value (KIP-213, KIP-1104).
      *
-     * <p>A row subscribes to the row that it refers to, by way of an internal topic partitioned as the other table, and gets answers by
-     * way of another, partitioned as this table; so the tables may have different numbers of partitions. Each update of either row
-     * updates the result, with the larger of both rows' timestamps. The result is deleted when one of the rows is, or when the row
-     * refers to none. Both tables are kept, or those that they are made of.
+     * <p>The join uses a subscription topic partitioned like the other table and a response topic partitioned like this
+     * one, so the partition counts may differ. An update of either row updates the result, with the larger of their
+     * timestamps. The result is deleted when either row is deleted or the foreign key matches no row. The join
+     * materializes both inputs or their upstream tables.
      *
-     * @param other the table that rows refer to, of the same program; may be this one
-     * @param foreignKeyExtractor returns the key that a row refers to; null: none, and the row has no result
-     * @param joiner makes the results; where it returns null, there is none
-     * @param tableJoined start of the names of nodes, topics and the store of subscriptions, and how topics are partitioned
-     * @param materialized how the results are kept, if the store is named or an operator needs them
-     * @return the results, by the keys of this table
-     * @throws IllegalArgumentException if the other table is of another program
+     * @param other the referenced table, of the same builder; may be this table
+     * @param foreignKeyExtractor returns the foreign key, or null for no result
+     * @param joiner computes the joined value, or null for no result
+     * @param tableJoined the partitioners, and the name prefix of the nodes, topics and subscription store
+     * @param materialized configures the result's state store, if it is named or an operator needs it
+     * @return the results, keyed like this table
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      */
     <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object> KTable<K, VR> join(
             KTable<KO, VO> other,
@@ -446,7 +417,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             TableJoined<K, KO> tableJoined,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized);
 
-    /** Joins each row with the row of the other table that it refers to, or with null, by a foreign key in its value. */
+    /** Left-joins with another table on a foreign key extracted from each row's value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object>
             KTable<K, VR> leftJoin(
                     KTable<KO, VO> other,
@@ -461,7 +432,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                 Materialized.with(null, null));
     }
 
-    /** Joins each row with the row of the other table that it refers to, or with null, by a foreign key in its value, with a name or partitioners. */
+    /** Left-joins with another table on a foreign key extracted from each row's value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object>
             KTable<K, VR> leftJoin(
                     KTable<KO, VO> other,
@@ -477,7 +448,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                 Materialized.with(null, null));
     }
 
-    /** Joins each row with the row of the other table that it refers to, or with null, by a foreign key in its value, and keeps the results in a store. */
+    /** Left-joins with another table on a foreign key extracted from each row's value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object>
             KTable<K, VR> leftJoin(
                     KTable<KO, VO> other,
@@ -493,7 +464,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                 materialized);
     }
 
-    /** Joins each row with the row of the other table that it refers to, or with null, by a foreign key in its value, with a name or partitioners, and keeps the results in a store. */
+    /** Left-joins with another table on a foreign key extracted from each row's value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object>
             KTable<K, VR> leftJoin(
                     KTable<KO, VO> other,
@@ -505,7 +476,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         return leftJoin(other, (key, value) -> foreignKeyExtractor.apply(value), joiner, tableJoined, materialized);
     }
 
-    /** Joins each row with the row of the other table that it refers to, or with null, by a foreign key in its key and value. */
+    /** Left-joins with another table on a foreign key extracted from each row's key and value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object>
             KTable<K, VR> leftJoin(
                     KTable<KO, VO> other,
@@ -515,7 +486,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                 other, foreignKeyExtractor, joiner, TableJoined.with(null, null), Materialized.with(null, null));
     }
 
-    /** Joins each row with the row of the other table that it refers to, or with null, by a foreign key in its key and value, with a name or partitioners. */
+    /** Left-joins with another table on a foreign key extracted from each row's key and value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object>
             KTable<K, VR> leftJoin(
                     KTable<KO, VO> other,
@@ -525,7 +496,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         return leftJoin(other, foreignKeyExtractor, joiner, tableJoined, Materialized.with(null, null));
     }
 
-    /** Joins each row with the row of the other table that it refers to, or with null, by a foreign key in its key and value, and keeps the results in a store. */
+    /** Left-joins with another table on a foreign key extracted from each row's key and value. */
     default <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object>
             KTable<K, VR> leftJoin(
                     KTable<KO, VO> other,
@@ -536,16 +507,11 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     /**
-     * Joins each row with the row of the other table that it refers to, or with null, by a foreign key in its key and value. Otherwise
-     * as {@link #join(KTable, BiFunction, ValueJoiner, TableJoined, Materialized)}; the result is deleted with this table's row.
+     * Left-joins with another table on a foreign key extracted from each row's key and value. Works like {@link
+     * #join(KTable, BiFunction, ValueJoiner, TableJoined, Materialized)}, except that the joiner receives null if the
+     * foreign key is null or matches no row, and the result is deleted when the left row is.
      *
-     * @param other the table that rows refer to, of the same program; may be this one
-     * @param foreignKeyExtractor returns the key that a row refers to; null: none, and the row is joined with null
-     * @param joiner makes the results; where it returns null, there is none
-     * @param tableJoined start of the names of nodes, topics and the store of subscriptions, and how topics are partitioned
-     * @param materialized how the results are kept, if the store is named or an operator needs them
-     * @return the results, by the keys of this table
-     * @throws IllegalArgumentException if the other table is of another program
+     * @throws IllegalArgumentException if the other input belongs to a different builder
      */
     <VR extends @Nullable Object, KO extends @Nullable Object, VO extends @Nullable Object> KTable<K, VR> leftJoin(
             KTable<KO, VO> other,

@@ -3,23 +3,17 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes something of a key and a value: a new key, a new pair, or several pairs.
+ * Maps a key and value to a result, such as a new key or one or more key-value pairs.
  *
- * <p>Called by any worker: it must be thread-safe, and it may be called again for the same record after an abort.
+ * <p>Must be thread-safe: any worker thread may call it. It may be called again for the same record after an abort.
  *
- * @param <K> the keys
- * @param <V> the values
- * @param <VR> what is made
+ * @param <K> the key type
+ * @param <V> the value type
+ * @param <VR> the result type
  */
 @FunctionalInterface
 public interface KeyValueMapper<K extends @Nullable Object, V extends @Nullable Object, VR extends @Nullable Object> {
 
-    /**
-     * Maps one record.
-     *
-     * @param key the record's key; not to be changed
-     * @param value the record's value
-     * @return what the pair becomes
-     */
+    /** Maps one record. Must not modify the key. */
     VR apply(K key, V value);
 }

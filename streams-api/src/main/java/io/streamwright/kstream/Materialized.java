@@ -23,12 +23,12 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a table is kept in a store. A changelog is written and caching is on, unless it says otherwise.
+ * Configures the state store of a table. Change logging and caching are enabled by default. The table copies the
+ * options when it receives them.
  *
- * <p>A table whose store is named, here or by its supplier, is always kept, and can be queried under that name.
+ * <p>A table whose store is named, here or by its supplier, is always materialized and can be queried by that name.
  *
- * <p>Changes only while the program is built: the {@code with} methods change this object and return it; tables copy it.
- * <p>Owner: the thread that builds the program.
+ * <p>The {@code with} methods modify and return this object. Use it only on the thread that builds the topology.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -36,34 +36,34 @@ import org.jspecify.annotations.Nullable;
  */
 public class Materialized<K extends @Nullable Object, V extends @Nullable Object, S extends StateStore> {
 
-    /** Makes the store; null: one of the kind that {@link #dslStoreSuppliers} says. */
+    /** The store supplier; null to use {@link #dslStoreSuppliers}. */
     protected final @Nullable StoreSupplier<S> storeSupplier;
 
     /** The store's name; null to have one generated, if a store is needed at all. */
     protected final @Nullable String storeName;
 
-    /** Serde of the values; null: what the operator knows, else the configured default. */
+    /** The value serde; null inherits from upstream, or else from the configuration. */
     protected @Nullable Serde<V> valueSerde;
 
-    /** Serde of the keys; null: what the operator knows, else the configured default. */
+    /** The key serde; null inherits from upstream, or else from the configuration. */
     protected @Nullable Serde<K> keySerde;
 
     /** Whether changes go to a changelog topic. */
     protected boolean loggingEnabled = true;
 
-    /** Whether a table passes on one update for each key and transaction, instead of each. */
+    /** Whether the table forwards only one update per key and transaction. */
     protected boolean cachingEnabled = true;
 
     /** Settings of the changelog topic. */
     protected Map<String, String> topicConfig = new HashMap<>();
 
-    /** How long windows and sessions are kept; null: as the windows need it. */
+    /** The retention of windows and sessions; null derives it from the window definition. */
     protected @Nullable Duration retention;
 
-    /** How long a row stays that is not updated; null: until it is deleted. */
+    /** How long after its last update a row expires; null for never. */
     protected @Nullable Duration timeToLive;
 
-    /** Which kind of store is made; null: as the application's settings say. */
+    /** The store type; null selects the configured default. */
     protected @Nullable DslStoreSuppliers dslStoreSuppliers;
 
     private Materialized(@Nullable StoreSupplier<S> storeSupplier, @Nullable String storeName) {
@@ -97,7 +97,7 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
     /**
      * Sets the store's name.
      *
-     * @throws io.streamwright.errors.TopologyException if the name can be no part of a topic's name
+     * @throws io.streamwright.errors.TopologyException if the name is not valid in a topic name
      */
     public static <K extends @Nullable Object, V extends @Nullable Object, S extends StateStore>
             Materialized<K, V, S> as(String storeName) {
@@ -105,47 +105,43 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
         return new Materialized<>(null, storeName);
     }
 
-    /** Sets the store that a supplier makes; one of versioned stores makes the table versioned (KIP-914), which needs no caching. */
+    /** Uses the given store supplier. A versioned store makes the table versioned (KIP-914) and needs no caching. */
     public static <K extends @Nullable Object, V extends @Nullable Object>
             Materialized<K, V, KeyValueStore<Bytes, byte[]>> as(KeyValueBytesStoreSupplier supplier) {
         return new Materialized<>(requireNonNull(supplier, "store supplier"), null);
     }
 
-    /** Sets the window store that a supplier makes. */
+    /** Uses the given window store supplier. */
     public static <K extends @Nullable Object, V extends @Nullable Object>
             Materialized<K, V, WindowStore<Bytes, byte[]>> as(WindowBytesStoreSupplier supplier) {
         return new Materialized<>(requireNonNull(supplier, "store supplier"), null);
     }
 
-    /** Sets the session store that a supplier makes. */
+    /** Uses the given session store supplier. */
     public static <K extends @Nullable Object, V extends @Nullable Object>
             Materialized<K, V, SessionStore<Bytes, byte[]>> as(SessionBytesStoreSupplier supplier) {
         return new Materialized<>(requireNonNull(supplier, "store supplier"), null);
     }
 
-    /** Sets the serdes; null: what the operator knows, else the configured default. */
+    /** Sets the serdes; null inherits from upstream, or else from the configuration. */
     public static <K extends @Nullable Object, V extends @Nullable Object, S extends StateStore>
             Materialized<K, V, S> with(@Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
         return new Materialized<K, V, S>(null, null).withKeySerde(keySerde).withValueSerde(valueSerde);
     }
 
-    /** Sets the value serde; null: what the operator knows, else the configured default. Returns this. */
+    /** Sets the value serde; null inherits from upstream, or else from the configuration. Returns this. */
     public Materialized<K, V, S> withValueSerde(@Nullable Serde<V> valueSerde) {
         this.valueSerde = valueSerde;
         return this;
     }
 
-    /** Sets the key serde; null: what the operator knows, else the configured default. Returns this. */
+    /** Sets the key serde; null inherits from upstream, or else from the configuration. Returns this. */
     public Materialized<K, V, S> withKeySerde(@Nullable Serde<K> keySerde) {
         this.keySerde = keySerde;
         return this;
     }
 
-    /**
-     * Has changes written to a changelog topic. Returns this.
-     *
-     * @param config settings of the topic, by name
-     */
+    /** Enables the changelog, with the given topic configuration. Returns this. */
     public Materialized<K, V, S> withLoggingEnabled(Map<String, String> config) {
         this.loggingEnabled = true;
         this.topicConfig = new HashMap<>(config);
@@ -159,20 +155,20 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
         return this;
     }
 
-    /** Passes on one update for each key and transaction. Returns this. */
+    /** Enables caching: the table forwards one update per key and transaction. Returns this. */
     public Materialized<K, V, S> withCachingEnabled() {
         this.cachingEnabled = true;
         return this;
     }
 
-    /** Passes on every update. Returns this. */
+    /** Disables caching: the table forwards every update. Returns this. */
     public Materialized<K, V, S> withCachingDisabled() {
         this.cachingEnabled = false;
         return this;
     }
 
     /**
-     * Sets how long windows and sessions are kept; left aside by tables without windows. Returns this.
+     * Sets the retention of windows and sessions; ignored for tables without windows. Returns this.
      *
      * @throws IllegalArgumentException if it is negative
      */
@@ -185,23 +181,23 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
     }
 
     /**
-     * Sets how long a row stays that is not updated, in event time; of Streamwright's own, not in Kafka Streams. A table with a time to
-     * live is always kept. Returns this.
+     * Sets how long after its last update a row expires, in event time. This is a Streamwright extension. A table with
+     * a time to live (TTL) is always materialized.
      *
-     * <p>A row whose timestamp lies the time to live or more behind the stream time of its task is deleted: from the store, with a tombstone
-     * to the changelog, and with a deletion to those that take the table's updates, which has the time at which the row's life ended (its
-     * timestamp and the time to live) and no headers. This happens before the table takes another record, so that an aggregate that
-     * is gone starts anew, and after each record of the task that moves stream time on. Without records no time passes. It belongs to
-     * the task's transaction like any other change.
+     * <p>A row expires when the task's stream time reaches its timestamp plus the TTL. It is deleted from the store and
+     * changelog, and a tombstone is forwarded with the expiry time as its timestamp and no headers. Expiry is part of
+     * the task's transaction. It runs after each record that advances stream time, and before the table processes
+     * another record, so an expired aggregate starts over. Stream time does not advance without records.
      *
-     * <p>Out of order: an update after which the row would be that old is too late. It is dropped, and the row, if there is one, stays as it
-     * is. The time of an aggregate is the highest of its records' timestamps, so that any record is added to an aggregate that lives.
-     * A deletion is never too late. A record of a stream that is joined with the table meets no row that is over.
+     * <p>An out-of-order update whose result would already be expired is dropped, leaving any existing row unchanged.
+     * An aggregate has the highest timestamp of its records, so a live aggregate accepts records of any age. Tombstones
+     * are never late. Stream-table joins never see expired rows.
      *
-     * <p>A store that is in use already may get a time to live: its rows are looked through once, at the start. A table that is read from
-     * a topic has a changelog of its own even with {@code reuse.ktable.source.topics}, as the topic does not hold the deletions.
+     * <p>A TTL can be added to an existing store, which is then scanned once at startup. A source table with a TTL has
+     * its own changelog even with {@code reuse.ktable.source.topics}, because the source topic lacks the deletions.
      *
      * @param timeToLive at least one millisecond
+     * @return this object
      * @throws IllegalArgumentException if it is shorter
      */
     public Materialized<K, V, S> withTimeToLive(Duration timeToLive) throws IllegalArgumentException {
@@ -214,9 +210,9 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
     }
 
     /**
-     * Sets the kind of store. Returns this.
+     * Sets the store type. Returns this.
      *
-     * @throws IllegalArgumentException if there is a supplier, which makes one kind only
+     * @throws IllegalArgumentException if a store supplier is already set
      */
     public Materialized<K, V, S> withStoreType(DslStoreSuppliers storeSuppliers) throws IllegalArgumentException {
         requireNonNull(storeSuppliers, "store type");
@@ -229,7 +225,7 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
         return this;
     }
 
-    /** The kinds of stores of the house, as {@link BuiltInDslStoreSuppliers} has them too. */
+    /** The built-in store types, equivalent to those in {@link BuiltInDslStoreSuppliers}. */
     public enum StoreType implements DslStoreSuppliers {
         /** On disk. */
         ROCKS_DB {

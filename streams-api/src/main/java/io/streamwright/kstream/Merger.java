@@ -3,9 +3,9 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the aggregates of two sessions that a record has made one.
+ * Combines the aggregates of two sessions that are being merged.
  *
- * <p>Called by the worker that owns the task; one object serves all tasks, so it must be thread-safe.
+ * <p>Must be thread-safe: any worker thread may call it.
  *
  * @param <K> the keys
  * @param <V> the aggregates

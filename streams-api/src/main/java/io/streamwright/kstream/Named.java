@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name that a program gives to an operator. Immutable.
+ * The name of an operator. Immutable.
  *
- * <p>A name that the program leaves open is generated from the operator's place in the program, so it changes when operators are
- * added before it.
+ * <p>An unnamed operator is named after its position in the topology, so its name changes when operators are added
+ * before it.
  */
 public class Named implements NamedOperation<Named> {
     private static final int MAX_LENGTH = 249;
@@ -26,10 +26,9 @@ public class Named implements NamedOperation<Named> {
     }
 
     /**
-     * Takes a name.
+     * Creates an instance with the given name, or null to have one generated.
      *
-     * @param name null to have one generated
-     * @throws TopologyException if the name is no legal part of a topic's name
+     * @throws TopologyException if the name is not valid in a topic name
      */
     protected Named(@Nullable String name) {
         if (name != null) {
@@ -38,16 +37,16 @@ public class Named implements NamedOperation<Named> {
         this.name = name;
     }
 
-    /** For operators whose name the program leaves open. */
+    /** Returns the instance that requests a generated name. */
     static Named unnamed() {
         return UNNAMED;
     }
 
     /**
-     * Gives a name.
+     * Creates an instance with the given name.
      *
-     * @param name letters, digits, dots, underscores and hyphens; at most 249 of them
-     * @throws TopologyException if the name has anything else
+     * @param name at most 249 ASCII letters, digits, dots, underscores and hyphens
+     * @throws TopologyException if the name is invalid
      */
     public static Named as(String name) {
         return new Named(requireNonNull(name, "name"));

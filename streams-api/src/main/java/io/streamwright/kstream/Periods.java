@@ -4,16 +4,16 @@ import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 
-/** Turns periods that programs give into milliseconds. Thread-safe: holds nothing. */
+/** Converts duration arguments to milliseconds. */
 final class Periods {
 
     private Periods() {}
 
     /**
-     * Returns a period in ms.
+     * Converts a duration to milliseconds.
      *
-     * @param name of the argument, for the message
-     * @throws IllegalArgumentException if a long cannot tell it
+     * @param name the argument's name, for error messages
+     * @throws IllegalArgumentException on overflow
      */
     static long ms(Duration period, String name) {
         try {
@@ -24,9 +24,9 @@ final class Periods {
     }
 
     /**
-     * Returns a grace period in ms.
+     * Converts a grace period to milliseconds.
      *
-     * @throws IllegalArgumentException if it is negative, or a long cannot tell it
+     * @throws IllegalArgumentException if it is negative or overflows
      */
     static long graceMs(Duration afterWindowEnd) {
         long graceMs = ms(afterWindowEnd, "afterWindowEnd");

@@ -3,9 +3,9 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about records.
+ * A condition on a record's key and value.
  *
- * <p>Called by any worker: it must be thread-safe.
+ * <p>Must be thread-safe: any worker thread may call it.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -13,11 +13,6 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Predicate<K extends @Nullable Object, V extends @Nullable Object> {
 
-    /**
-     * Returns whether the record is meant.
-     *
-     * @param key the record's key
-     * @param value the record's value
-     */
+    /** Returns whether the record satisfies the condition. */
     boolean test(K key, V value);
 }

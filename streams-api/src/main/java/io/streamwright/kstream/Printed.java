@@ -10,20 +10,19 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where and how a stream is printed.
+ * The destination and format for printing a stream.
  *
- * <p>Changes only while the program is built: the {@code with} methods change this object and return it.
- * <p>Owner: the thread that builds the program.
+ * <p>The {@code with} methods modify and return this object. Use it only on the thread that builds the topology.
  *
  * @param <K> the keys
  * @param <V> the values
  */
 public class Printed<K extends @Nullable Object, V extends @Nullable Object> implements NamedOperation<Printed<K, V>> {
 
-    /** Where lines go to. */
+    /** The destination of the output. */
     protected final OutputStream outputStream;
 
-    /** Stands before each record; null: the name of the node that is printed. */
+    /** The label printed before each record; null to use the name of the upstream node. */
     protected @Nullable String label;
 
     /** The name of the printing node; null to have one generated. */
@@ -45,9 +44,8 @@ public class Printed<K extends @Nullable Object, V extends @Nullable Object> imp
     }
 
     /**
-     * Prints to a file, which is made anew at once.
+     * Prints to a file, which is created or truncated immediately and stays open until the process exits.
      *
-     * @param filePath the file; it is open until the process ends
      * @throws TopologyException if the file cannot be written
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> Printed<K, V> toFile(String filePath) {
@@ -67,7 +65,7 @@ public class Printed<K extends @Nullable Object, V extends @Nullable Object> imp
         return new Printed<>(System.out);
     }
 
-    /** Sets what stands before each record. Returns this. */
+    /** Sets the label printed before each record. Returns this. */
     public Printed<K, V> withLabel(String label) {
         this.label = requireNonNull(label, "label");
         return this;

@@ -8,10 +8,10 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a topic is written. What is left open is as the stream has it, and else as configured.
+ * Options for writing to a topic. Unset options are inherited from the stream, or else from the configuration. The
+ * stream copies the options when it receives them.
  *
- * <p>Changes only while the program is built: the {@code with} methods change this object and return it; streams copy it.
- * <p>Owner: the thread that builds the program.
+ * <p>The {@code with} methods modify and return this object. Use it only on the thread that builds the topology.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -85,13 +85,13 @@ public class Produced<K extends @Nullable Object, V extends @Nullable Object>
         return new Produced<>(null, valueSerde, null, null);
     }
 
-    /** Sets what chooses partitions; null: by the hash of the serialized key. */
+    /** Sets the partitioner; null partitions by the hash of the serialized key. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Produced<K, V> streamPartitioner(
             @Nullable StreamPartitioner<? super K, ? super V> partitioner) {
         return new Produced<>(null, null, partitioner, null);
     }
 
-    /** Sets what chooses partitions; null: by the hash of the serialized key. Returns this. */
+    /** Sets the partitioner; null partitions by the hash of the serialized key. Returns this. */
     public Produced<K, V> withStreamPartitioner(@Nullable StreamPartitioner<? super K, ? super V> partitioner) {
         this.partitioner = partitioner;
         return this;

@@ -3,9 +3,9 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one value of two.
+ * Combines two values into one of the same type.
  *
- * <p>Called by any worker: it must be thread-safe, and it may be called again for the same record after an abort.
+ * <p>Must be thread-safe: any worker thread may call it. It may be called again for the same record after an abort.
  *
  * @param <V> the values
  */
@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 public interface Reducer<V extends @Nullable Object> {
 
     /**
-     * Combines what there is with a new value.
+     * Combines the current aggregate with a new value.
      *
-     * @param value1 the values so far, combined
+     * @param value1 the current aggregate
      * @param value2 the record's value
-     * @return both combined; null removes the key from the table
+     * @return the new aggregate, or null to delete the key from the table
      */
     V apply(V value1, V value2);
 }

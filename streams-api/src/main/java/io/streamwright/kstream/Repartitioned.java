@@ -5,7 +5,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a stream goes through a repartition topic. Immutable.
+ * Options for repartitioning a stream. Immutable.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -22,7 +22,7 @@ public class Repartitioned<K extends @Nullable Object, V extends @Nullable Objec
     /** Serde of the values; null: the stream's. */
     protected final @Nullable Serde<V> valueSerde;
 
-    /** How many partitions the topic gets; null: as many as what the program reads upstream of it. */
+    /** The topic's partition count; null derives it from the upstream topics. */
     protected final @Nullable Integer numberOfPartitions;
 
     /** Chooses partitions; null: by the hash of the serialized key. */
@@ -67,7 +67,7 @@ public class Repartitioned<K extends @Nullable Object, V extends @Nullable Objec
         return new Repartitioned<>(null, keySerde, valueSerde, null, null);
     }
 
-    /** Sets what chooses partitions; null: by the hash of the serialized key. */
+    /** Sets the partitioner; null partitions by the hash of the serialized key. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Repartitioned<K, V> streamPartitioner(
             @Nullable StreamPartitioner<K, V> partitioner) {
         return new Repartitioned<>(null, null, null, null, partitioner);
@@ -79,28 +79,28 @@ public class Repartitioned<K extends @Nullable Object, V extends @Nullable Objec
         return new Repartitioned<>(null, null, null, numberOfPartitions, null);
     }
 
-    /** Returns the same under a name. */
+    /** Returns a copy with the given name. */
     @Override
     public Repartitioned<K, V> withName(@Nullable String name) {
         return new Repartitioned<>(name, keySerde, valueSerde, numberOfPartitions, partitioner);
     }
 
-    /** Returns the same with a number of partitions. */
+    /** Returns a copy with the given number of partitions. */
     public Repartitioned<K, V> withNumberOfPartitions(int numberOfPartitions) {
         return new Repartitioned<>(name, keySerde, valueSerde, numberOfPartitions, partitioner);
     }
 
-    /** Returns the same with another key serde; null: the stream's. */
+    /** Returns a copy with the given key serde; null inherits the stream's. */
     public Repartitioned<K, V> withKeySerde(@Nullable Serde<K> keySerde) {
         return new Repartitioned<>(name, keySerde, valueSerde, numberOfPartitions, partitioner);
     }
 
-    /** Returns the same with another value serde; null: the stream's. */
+    /** Returns a copy with the given value serde; null inherits the stream's. */
     public Repartitioned<K, V> withValueSerde(@Nullable Serde<V> valueSerde) {
         return new Repartitioned<>(name, keySerde, valueSerde, numberOfPartitions, partitioner);
     }
 
-    /** Returns the same with another choice of partitions; null: by the hash of the serialized key. */
+    /** Returns a copy with the given partitioner; null partitions by the hash of the serialized key. */
     public Repartitioned<K, V> withStreamPartitioner(@Nullable StreamPartitioner<K, V> partitioner) {
         return new Repartitioned<>(name, keySerde, valueSerde, numberOfPartitions, partitioner);
     }

@@ -1,6 +1,6 @@
 package io.streamwright.kstream;
 
-/** A session: from its first record to its last, both inside. Immutable. */
+/** A window from the first to the last record of a session, both inclusive. Immutable. */
 public final class SessionWindow extends Window {
 
     /**

@@ -5,11 +5,10 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of several grouped streams by sessions, to be aggregated into one table (KIP-150): each stream has its own aggregator, and
- * all of them change the same sessions. Which records are dropped is said at {@link SessionWindowedKStream}; stream time is that of
- * all streams.
+ * Cogrouped streams that are aggregated per key and session (KIP-150). Each stream has its own aggregator; sessions and
+ * stream time are shared. Records are dropped as described in {@link SessionWindowedKStream}.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  *
  * @param <K> the keys of the groups
  * @param <V> the aggregates
@@ -38,11 +37,10 @@ public interface SessionWindowedCogroupedKStream<K extends @Nullable Object, V e
     /**
      * Aggregates the records of each key and session.
      *
-     * @param initializer what an aggregate starts from
-     * @param sessionMerger makes one aggregate of those of two sessions that a record brings together
-     * @param named the operator's name, from which its processors take theirs
-     * @param materialized how the aggregates are kept; serdes that it leaves open are the configured defaults, not those of the streams
-     * @return the aggregates
+     * @param sessionMerger combines the aggregates of two sessions that a record connects
+     * @param named the prefix of the processor names
+     * @param materialized configures the state store; unset serdes fall back to the configured defaults, not to those
+     *     of the streams
      */
     KTable<Windowed<K>, V> aggregate(
             Initializer<V> initializer,

@@ -11,33 +11,33 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads keys in sessions, of which the bytes have start and end. Keys of a session store's changelog are the same.
+ * Deserializes session-windowed keys, including those of a session store's changelog.
  *
- * <p>Owner: who made it; as thread-safe as the deserializer inside.
+ * <p>Once configured, it is thread-safe if the inner deserializer is.
  *
  * @param <T> the keys
  */
 public class SessionWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
 
-    /** Name of the setting that says what reads the keys. */
+    /** The setting for the class of the inner key deserializer. */
     public static final String WINDOWED_INNER_DESERIALIZER_CLASS = "windowed.inner.deserializer.class";
 
     private static final int SUFFIX_BYTES = 2 * Long.BYTES;
 
     private @Nullable Deserializer<T> inner;
 
-    /** For clients that make it from settings. */
+    /** Creates an instance that must be set up with {@code configure} before use. */
     public SessionWindowedDeserializer() {}
 
-    /** Reads keys with another deserializer. */
+    /** Wraps the given key deserializer. */
     public SessionWindowedDeserializer(Deserializer<T> inner) {
         this.inner = inner;
     }
 
     /**
-     * Takes the deserializer of the keys from the settings, unless it was given.
+     * Configures the inner deserializer, creating it unless it was passed to the constructor.
      *
-     * @throws ConfigException if there is none, or it cannot be made
+     * @throws ConfigException if a required value is missing, is invalid or conflicts with a constructor argument
      */
     @Override
     public void configure(Map<String, ?> configs, boolean isKey) {

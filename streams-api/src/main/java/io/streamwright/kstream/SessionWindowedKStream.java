@@ -5,14 +5,14 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a stream by groups and sessions, to be aggregated: each record begins a session of its key, or joins those that are near
- * it, which become one. Records without a key are dropped; so are those whose session stream time has passed by the gap and the grace
- * period.
+ * A stream grouped by key and session for aggregation. A record starts a new session or merges those within the
+ * inactivity gap. It is dropped if its key is null, or if stream time has passed its session's end plus the gap and
+ * grace period.
  *
- * <p>A record that changes a session's start or end deletes it, and the others that become one with it, before it adds the new one. The
- * time of an aggregate is the end of its session.
+ * <p>When a session's bounds change, the replaced sessions are deleted before the new one is added. An aggregate's
+ * timestamp is the end of its session.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  *
  * @param <K> the keys of the groups
  * @param <V> the values
@@ -97,13 +97,10 @@ public interface SessionWindowedKStream<K extends @Nullable Object, V extends @N
     /**
      * Aggregates the records of each key and session.
      *
-     * @param initializer what an aggregate starts from
-     * @param aggregator adds a record, also one without a value; null: there is no session
-     * @param sessionMerger makes one aggregate of two; also called with what the initializer returned and the first session that a
+     * @param aggregator also called for null values; a null result deletes the session
+     * @param sessionMerger combines two aggregates; also called with the initial aggregate and the first session that a
      *     record joins
-     * @param named the operator's name
-     * @param materialized how the aggregates are kept
-     * @return the aggregates
+     * @param materialized configures the result's state store
      */
     <VOut extends @Nullable Object> KTable<Windowed<K>, VOut> aggregate(
             Initializer<VOut> initializer,
@@ -113,7 +110,8 @@ public interface SessionWindowedKStream<K extends @Nullable Object, V extends @N
             Materialized<K, VOut, SessionStore<Bytes, byte[]>> materialized);
 
     /**
-     * Returns the same, passing on results at other moments. A session whose final result was passed on takes no more records.
+     * Returns this windowed stream with the given emit strategy. A session accepts no more records once its final
+     * result is emitted.
      */
     SessionWindowedKStream<K, V> emitStrategy(EmitStrategy emitStrategy);
 }

@@ -5,9 +5,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Windows of activity: a session holds the records of a key that follow each other within an inactivity gap (KIP-94). Immutable.
+ * Windows that group the records of a key into sessions separated by an inactivity gap (KIP-94). Immutable.
  *
- * <p>A session lasts from its first record to its last, both inside. A record that is near enough to several sessions makes them one.
+ * <p>A session spans its first to its last record, both inclusive. A record within the gap of several sessions merges
+ * them.
  */
 public final class SessionWindows {
 
@@ -23,9 +24,9 @@ public final class SessionWindows {
     }
 
     /**
-     * Returns sessions that take no record when stream time has passed their end by more than the gap.
+     * Returns session windows that close when stream time passes their end plus the gap.
      *
-     * @param inactivityGap how far two records may be apart that follow each other in a session
+     * @param inactivityGap the maximum time between consecutive records of a session
      * @throws IllegalArgumentException if the gap is negative
      */
     public static SessionWindows ofInactivityGapWithNoGrace(Duration inactivityGap) {
@@ -33,22 +34,22 @@ public final class SessionWindows {
     }
 
     /**
-     * Returns sessions that take records until stream time has passed their end by the gap and a grace period.
+     * Returns session windows that close when stream time passes their end plus the gap and grace period.
      *
-     * @param inactivityGap how far two records may be apart that follow each other in a session
-     * @param afterWindowEnd how long a session waits for late records, beside the gap
+     * @param inactivityGap the maximum time between consecutive records of a session
+     * @param afterWindowEnd the grace period
      * @throws IllegalArgumentException if the gap or the grace period is negative
      */
     public static SessionWindows ofInactivityGapAndGrace(Duration inactivityGap, Duration afterWindowEnd) {
         return new SessionWindows(Periods.ms(inactivityGap, "inactivityGap"), Periods.graceMs(afterWindowEnd));
     }
 
-    /** Returns how much stream time must have passed since a session's end and the gap until it takes no more records, in ms. */
+    /** Returns how long a session accepts records after its end plus the gap, in milliseconds of stream time. */
     public long gracePeriodMs() {
         return graceMs;
     }
 
-    /** Returns how far two records may be apart that follow each other in a session, in ms. */
+    /** Returns the maximum time between consecutive records of a session, in milliseconds. */
     public long inactivityGap() {
         return gapMs;
     }

@@ -5,12 +5,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Windows that begin and end with the records: one for each set of records of a key that lie no further apart than a time difference
- * (KIP-450). Immutable.
+ * Fixed-size windows aligned to record timestamps, one for each distinct set of a key's records within the time
+ * difference (KIP-450). Immutable.
  *
- * <p>A window is as long as the time difference, and both its ends are inside. A record brings the window that ends with it, and, if
- * a later record is near enough, the one that begins a millisecond behind it. Windows that would begin before the epoch are one: that
- * which begins with the epoch.
+ * <p>The window size is the time difference, and both bounds are inclusive. Each record creates the window ending at
+ * its timestamp and, if a later record falls into it, the window starting one millisecond after it. Windows that would
+ * start before the epoch are replaced by one starting at 0.
  */
 public final class SlidingWindows {
 
@@ -27,9 +27,9 @@ public final class SlidingWindows {
     }
 
     /**
-     * Returns windows that take no record behind their end.
+     * Returns sliding windows without a grace period.
      *
-     * @param timeDifference how far two records of a window may be apart
+     * @param timeDifference the maximum time between two records of a window
      * @throws IllegalArgumentException if the difference is not positive
      */
     public static SlidingWindows ofTimeDifferenceWithNoGrace(Duration timeDifference) throws IllegalArgumentException {
@@ -53,7 +53,7 @@ public final class SlidingWindows {
         return timeDifferenceMs;
     }
 
-    /** Returns how much stream time must have passed since a window's end until it takes no more records, in ms. */
+    /** Returns how long a window accepts records after its end, in milliseconds of stream time. */
     public long gracePeriodMs() {
         return graceMs;
     }

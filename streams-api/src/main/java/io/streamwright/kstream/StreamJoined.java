@@ -9,7 +9,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How two streams are joined: serdes, names, and the stores in which the records of each wait for those of the other. Immutable.
+ * The serdes, names and state stores of a stream-stream join. Immutable.
  *
  * @param <K> the keys
  * @param <V1> the values of this stream
@@ -27,16 +27,16 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
     /** Serde of the other stream's values; null: the stream's, else the configured default. */
     protected final @Nullable Serde<V2> otherValueSerde;
 
-    /** Makes the store of this stream's records; null: one of the kind that {@link #dslStoreSuppliers} says. */
+    /** The supplier of the left store; null to use {@link #dslStoreSuppliers}. */
     protected final @Nullable WindowBytesStoreSupplier thisStoreSupplier;
 
-    /** Makes the store of the other stream's records; null: one of the kind that {@link #dslStoreSuppliers} says. */
+    /** The supplier of the right store; null to use {@link #dslStoreSuppliers}. */
     protected final @Nullable WindowBytesStoreSupplier otherStoreSupplier;
 
     /** The join's name, with which the names of nodes and repartition topics start; null: generated. */
     protected final @Nullable String name;
 
-    /** What the names of stores and changelog topics start with; null: generated. */
+    /** The name prefix of the stores and changelog topics; null to generate one. */
     protected final @Nullable String storeName;
 
     /** Whether changes go to changelog topics. */
@@ -84,11 +84,8 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
     }
 
     /**
-     * Sets the stores. Their names must differ, they must keep duplicates, and window size and retention must be those of the join
-     * windows: their size, and their size and grace period together.
-     *
-     * @param storeSupplier makes the store of this stream's records
-     * @param otherStoreSupplier makes the store of the other stream's records
+     * Sets the suppliers of the left and right stores. The stores must have different names and retain duplicates.
+     * Their window size must equal the join window size, and their retention that size plus the grace period.
      */
     public static <K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object>
             StreamJoined<K, V1, V2> with(
@@ -104,13 +101,13 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
         return StreamJoined.<K, V1, V2>open().withDslStoreSuppliers(storeSuppliers);
     }
 
-    /** Sets what the names of stores and changelog topics start with; null: generated. */
+    /** Sets the name prefix of the stores and changelog topics; null to generate one. */
     public static <K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object>
             StreamJoined<K, V1, V2> as(@Nullable String storeName) {
         return StreamJoined.<K, V1, V2>open().withStoreName(storeName);
     }
 
-    /** Sets the serdes; null: those that the streams know, else the configured defaults. */
+    /** Sets the serdes. A null serde is inherited from upstream, or else from the configuration. */
     public static <K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object>
             StreamJoined<K, V1, V2> with(
                     @Nullable Serde<K> keySerde, @Nullable Serde<V1> valueSerde, @Nullable Serde<V2> otherValueSerde) {
@@ -123,60 +120,66 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
         return with(null, null, null);
     }
 
-    /** Returns the same under a name. */
+    /** Returns a copy with the given name. */
     @Override
     public StreamJoined<K, V1, V2> withName(@Nullable String name) {
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers(), name, storeName, changelogs());
     }
 
-    /** Returns the same with another start of the names of stores and changelog topics; null: generated. */
+    /** Returns a copy with the given name prefix for stores and changelog topics; null to generate one. */
     public StreamJoined<K, V1, V2> withStoreName(@Nullable String storeName) {
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers(), name, storeName, changelogs());
     }
 
-    /** Returns the same with another key serde. */
+    /** Returns a copy with the given key serde. */
     public StreamJoined<K, V1, V2> withKeySerde(@Nullable Serde<K> keySerde) {
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers(), name, storeName, changelogs());
     }
 
-    /** Returns the same with another serde of this stream's values. */
+    /** Returns a copy with the given value serde for the left stream. */
     public StreamJoined<K, V1, V2> withValueSerde(@Nullable Serde<V1> valueSerde) {
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers(), name, storeName, changelogs());
     }
 
-    /** Returns the same with another serde of the other stream's values. */
+    /** Returns a copy with the given value serde for the right stream. */
     public StreamJoined<K, V1, V2> withOtherValueSerde(@Nullable Serde<V2> otherValueSerde) {
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers(), name, storeName, changelogs());
     }
 
-    /** Returns the same with another kind of stores (KIP-954). Stores that a supplier makes stay what they are. */
+    /** Returns a copy with the given store type (KIP-954). Explicit store suppliers take precedence. */
     public StreamJoined<K, V1, V2> withDslStoreSuppliers(DslStoreSuppliers dslStoreSuppliers) {
         requireNonNull(dslStoreSuppliers, "store type");
         Suppliers suppliers = new Suppliers(dslStoreSuppliers, thisStoreSupplier, otherStoreSupplier);
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers, name, storeName, changelogs());
     }
 
-    /** Returns the same with another store of this stream's records; see {@link #with(WindowBytesStoreSupplier, WindowBytesStoreSupplier)}. */
+    /**
+     * Returns a copy with the given supplier of the left store; see {@link #with(WindowBytesStoreSupplier,
+     * WindowBytesStoreSupplier)}.
+     */
     public StreamJoined<K, V1, V2> withThisStoreSupplier(WindowBytesStoreSupplier thisStoreSupplier) {
         requireNonNull(thisStoreSupplier, "supplier of this stream's store");
         Suppliers suppliers = new Suppliers(dslStoreSuppliers, thisStoreSupplier, otherStoreSupplier);
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers, name, storeName, changelogs());
     }
 
-    /** Returns the same with another store of the other stream's records; see {@link #with(WindowBytesStoreSupplier, WindowBytesStoreSupplier)}. */
+    /**
+     * Returns a copy with the given supplier of the right store; see {@link #with(WindowBytesStoreSupplier,
+     * WindowBytesStoreSupplier)}.
+     */
     public StreamJoined<K, V1, V2> withOtherStoreSupplier(WindowBytesStoreSupplier otherStoreSupplier) {
         requireNonNull(otherStoreSupplier, "supplier of the other stream's store");
         Suppliers suppliers = new Suppliers(dslStoreSuppliers, thisStoreSupplier, otherStoreSupplier);
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers, name, storeName, changelogs());
     }
 
-    /** Returns the same with changelog topics, which have these settings over those of the house. */
+    /** Returns a copy with changelogs enabled. The given topic settings override the defaults. */
     public StreamJoined<K, V1, V2> withLoggingEnabled(Map<String, String> config) {
         Changelogs changelogs = new Changelogs(true, config);
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers(), name, storeName, changelogs);
     }
 
-    /** Returns the same without changelog topics: what waits is lost with the directory of the task. */
+    /** Returns a copy with changelogs disabled. Buffered records are lost if the task's state directory is. */
     public StreamJoined<K, V1, V2> withLoggingDisabled() {
         Changelogs changelogs = new Changelogs(false, Map.of());
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers(), name, storeName, changelogs);
@@ -198,7 +201,6 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
                 + loggingEnabled + ", topicConfig=" + topicConfig + "}";
     }
 
-    /** Where the stores come from. Immutable. */
     private record Suppliers(
             @Nullable DslStoreSuppliers kind,
             @Nullable WindowBytesStoreSupplier own,
@@ -206,7 +208,6 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
         static final Suppliers NONE = new Suppliers(null, null, null);
     }
 
-    /** Whether there are changelogs, and their settings. Immutable. */
     private record Changelogs(boolean enabled, Map<String, String> config) {
         static final Changelogs WITHOUT_SETTINGS = new Changelogs(true, Map.of());
 

@@ -4,11 +4,7 @@ import io.streamwright.kstream.Suppressed.EagerBufferConfig;
 import io.streamwright.kstream.Suppressed.StrictBufferConfig;
 import java.util.Map;
 
-/**
- * A buffer that no update leaves before its time. Immutable.
- *
- * @param limits what the program set
- */
+/** Configures a suppression buffer that never emits updates early. */
 record StrictBuffer(BufferLimits limits) implements StrictBufferConfig {
 
     @Override

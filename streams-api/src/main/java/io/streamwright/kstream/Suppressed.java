@@ -7,12 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how long updates of a table are held back, and how many of them (KIP-328).
+ * Configures how long a table's updates are suppressed and how they are buffered (KIP-328). Immutable.
  *
- * <p>Only stream time lets an update go on: the highest timestamp of the updates that came to the operator in its task. While no record
- * comes, nothing is passed on, however long that takes.
- *
- * <p>Immutable.
+ * <p>Emission is driven by stream time, the highest timestamp that the operator has seen in its task. Nothing is
+ * emitted while stream time stands still.
  *
  * @param <K> the keys of the table
  * @see KTable#suppress
@@ -21,24 +19,21 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
         permits SuppressedUntil {
 
     /**
-     * Holds back the results of a window until the window takes no more records, so that one, the last, is passed on. A window closes
-     * when stream time reaches its end and the grace period of its windows. Deletions are not passed on.
+     * Emits only the final result of each window, when stream time reaches its end plus the grace period. Tombstones
+     * are not emitted.
      *
-     * <p>It needs a table that a windowed aggregation made, directly or by other table operators.
+     * <p>The table must derive from a windowed aggregation, directly or through other table operators.
      *
-     * @param bufferConfig where the results wait, with no limit, or one at which the task fails: a result that leaves early would not
-     *     be the last
+     * @param bufferConfig an unbounded buffer or one that fails when full, since an early result would not be final
      */
     static Suppressed<Windowed<?>> untilWindowCloses(StrictBufferConfig bufferConfig) {
         return SuppressedUntil.windowCloses(BufferLimits.of(requireNonNull(bufferConfig, "bufferConfig")));
     }
 
     /**
-     * Holds back the updates of a key for some stream time from the first of them, so that one, the last, is passed on. Deletions are
-     * passed on as well.
+     * Buffers a key's updates for the given time after the first one, then emits the latest, even if it is a tombstone.
      *
-     * @param timeToWaitForMoreEvents how long, in stream time; milliseconds count
-     * @param bufferConfig where the updates wait
+     * @param timeToWaitForMoreEvents in stream time, with millisecond precision
      * @throws IllegalArgumentException if the time is negative
      */
     static <K extends @Nullable Object> Suppressed<K> untilTimeLimit(
@@ -48,27 +43,22 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
                 BufferLimits.of(requireNonNull(bufferConfig, "bufferConfig")));
     }
 
-    /**
-     * Names the operator.
-     *
-     * @param name the name of its node; its store has that name with {@code -store} behind it
-     */
+    /** Names the operator. Its store gets the same name with the suffix {@code -store}. */
     @Override
     Suppressed<K> withName(String name);
 
     /**
-     * Where updates wait: in memory, and in a changelog topic from which they come back after a crash.
-     *
-     * <p>Immutable: each method returns another one.
+     * Configures the suppression buffer, which is held in memory and restored from a changelog after a crash.
+     * Immutable: each method returns a copy.
      *
      * @param <BC> the kind of buffer
      */
     sealed interface BufferConfig<BC extends BufferConfig<BC>> permits StrictBufferConfig, EagerBufferConfig {
 
         /**
-         * Limits the number of keys that wait; the earliest ones leave early when there are more.
+         * Returns a buffer that emits its oldest updates early when it holds too many keys.
          *
-         * @param recordLimit how many; 0 passes every update on at once
+         * @param recordLimit the maximum number of keys; 0 emits every update immediately
          * @throws IllegalArgumentException if it is negative
          */
         static EagerBufferConfig maxRecords(long recordLimit) {
@@ -76,62 +66,57 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
         }
 
         /**
-         * Limits the memory for what waits; the earliest updates leave early when it takes more.
+         * Returns a buffer that emits its oldest updates early when it exceeds a size.
          *
-         * @param byteLimit about how many bytes: keys, values, headers and what says where an update came from
+         * @param byteLimit the approximate limit for keys, values, headers and record metadata
          * @throws IllegalArgumentException if it is negative
          */
         static EagerBufferConfig maxBytes(long byteLimit) {
             return unbounded().emitEarlyWhenFull().withMaxBytes(byteLimit);
         }
 
-        /** Limits nothing: the heap has to hold whatever waits. */
+        /** Returns a buffer that is limited only by the heap. */
         static StrictBufferConfig unbounded() {
             return new StrictBuffer(BufferLimits.NONE);
         }
 
         /**
-         * Limits the number of keys that wait.
+         * Limits the number of buffered keys.
          *
-         * @param recordLimit how many
          * @throws IllegalArgumentException if it is negative
          */
         BC withMaxRecords(long recordLimit);
 
         /**
-         * Limits the memory for what waits.
+         * Limits the size of the buffer.
          *
-         * @param byteLimit about how many bytes: keys, values, headers and what says where an update came from
+         * @param byteLimit the approximate limit for keys, values, headers and record metadata
          * @throws IllegalArgumentException if it is negative
          */
         BC withMaxBytes(long byteLimit);
 
-        /** Removes the limits: the heap has to hold whatever waits. */
+        /** Removes the limits, so that the buffer is limited only by the heap. */
         StrictBufferConfig withNoBound();
 
         /**
-         * Fails at the update that is too much. Its transaction is taken back, and the processing exception handler decides what
-         * becomes of the record that brought it.
+         * Fails on the update that exceeds a limit. The transaction is aborted, and the processing exception handler
+         * decides what happens to the input record.
          */
         StrictBufferConfig shutDownWhenFull();
 
-        /** Passes the earliest updates on before their time when there are too many. */
+        /** Emits the oldest updates early when the buffer is full. */
         EagerBufferConfig emitEarlyWhenFull();
 
-        /** Keeps what waits in memory alone: it is lost with the process. */
+        /** Disables the changelog, so buffered updates are lost when the process exits. */
         BC withLoggingDisabled();
 
-        /**
-         * Writes what waits to a changelog topic, as is the default.
-         *
-         * @param config settings of the topic
-         */
+        /** Enables the changelog, which is the default, with the given topic configuration. */
         BC withLoggingEnabled(Map<String, String> config);
     }
 
-    /** A buffer that no update leaves before its time. Immutable. */
+    /** Configures a suppression buffer that never emits updates early. */
     sealed interface StrictBufferConfig extends BufferConfig<StrictBufferConfig> permits StrictBuffer {}
 
-    /** A buffer that updates leave before their time when it is full. Immutable. */
+    /** Configures a suppression buffer that emits updates early when it is full. */
     sealed interface EagerBufferConfig extends BufferConfig<EagerBufferConfig> permits EagerBuffer {}
 }

@@ -5,11 +5,11 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program set for a suppression; for the engine. Immutable.
+ * The configuration of a suppression, for use by the engine.
  *
- * @param name the operator's name; null if the program gave none
- * @param waitMs how long updates wait in stream time, from the first of a key; empty: until the key's window closes
- * @param limits of what waits
+ * @param name the operator's name; null if unnamed
+ * @param waitMs the stream time to wait after a key's first update; empty to wait until its window closes
+ * @param limits the buffer configuration
  * @param <K> the keys
  */
 public record SuppressedUntil<K extends @Nullable Object>(

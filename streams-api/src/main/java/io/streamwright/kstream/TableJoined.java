@@ -4,11 +4,11 @@ import io.streamwright.processor.StreamPartitioner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How two tables are joined by a foreign key: how the two internal topics between them are partitioned, and the name of the join, with
- * which the names of these topics, of the store of subscriptions and of all nodes start (KIP-775). Immutable.
+ * The partitioners and name of a foreign-key join (KIP-775). The name prefixes those of the two internal topics, the
+ * subscription store and all nodes. Immutable.
  *
- * <p>The partitioners are those with which the tables' own topics are written. They get null for the value, as no row is at hand where
- * they are asked, and have to return exactly one partition, or nothing for the hash of the serialized key.
+ * <p>The partitioners must match those used to write the tables' topics. They receive a null value, and must return
+ * exactly one partition, or empty to partition by the hash of the serialized key.
  *
  * @param <K> the keys of the left table
  * @param <KO> the keys of the right table: the foreign keys
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public class TableJoined<K extends @Nullable Object, KO extends @Nullable Object>
         implements NamedOperation<TableJoined<K, KO>> {
 
-    /** How the left table's topic is partitioned; null: answers go to the partition that the row's update came from. */
+    /** The left table's partitioner; null sends responses to the partition that the update came from. */
     protected final @Nullable StreamPartitioner<K, Void> partitioner;
 
     /** How the right table's topic is partitioned; null: by the hash of the serialized key. */
@@ -42,8 +42,8 @@ public class TableJoined<K extends @Nullable Object, KO extends @Nullable Object
     /**
      * Sets the partitioners.
      *
-     * @param partitioner that of the left table; null: its rows are answered where they came from
-     * @param otherPartitioner that of the right table; null: by the hash of the serialized key
+     * @param partitioner for the left table; null sends responses to the partition that the update came from
+     * @param otherPartitioner for the right table; null partitions by the hash of the serialized key
      */
     public static <K extends @Nullable Object, KO extends @Nullable Object> TableJoined<K, KO> with(
             @Nullable StreamPartitioner<K, Void> partitioner, @Nullable StreamPartitioner<KO, Void> otherPartitioner) {
@@ -56,17 +56,19 @@ public class TableJoined<K extends @Nullable Object, KO extends @Nullable Object
         return new TableJoined<>(null, null, name);
     }
 
-    /** Returns the same with another partitioner of the left table; null: rows are answered where they came from. */
+    /**
+     * Returns a copy with the given left partitioner; null sends responses to the partition that the update came from.
+     */
     public TableJoined<K, KO> withPartitioner(@Nullable StreamPartitioner<K, Void> partitioner) {
         return new TableJoined<>(partitioner, otherPartitioner, name);
     }
 
-    /** Returns the same with another partitioner of the right table; null: by the hash of the serialized key. */
+    /** Returns a copy with the given right partitioner; null partitions by the hash of the serialized key. */
     public TableJoined<K, KO> withOtherPartitioner(@Nullable StreamPartitioner<KO, Void> otherPartitioner) {
         return new TableJoined<>(partitioner, otherPartitioner, name);
     }
 
-    /** Returns the same under a name. */
+    /** Returns a copy with the given name. */
     @Override
     public TableJoined<K, KO> withName(@Nullable String name) {
         return new TableJoined<>(partitioner, otherPartitioner, name);

@@ -1,14 +1,12 @@
 package io.streamwright.kstream;
 
-/** A window of fixed size: its start is inside, its end is not. Immutable. */
+/** A fixed-size window with an inclusive start and an exclusive end. Immutable. */
 public class TimeWindow extends Window {
 
     /**
-     * Makes a window.
+     * Creates a window with bounds in milliseconds since the epoch.
      *
-     * @param startMs in ms since the epoch
-     * @param endMs in ms since the epoch
-     * @throws IllegalArgumentException if the start is negative, or the end does not lie behind it
+     * @throws IllegalArgumentException if the start is negative or the end is not after it
      */
     public TimeWindow(long startMs, long endMs) throws IllegalArgumentException {
         super(startMs, endMs);
@@ -18,10 +16,7 @@ public class TimeWindow extends Window {
     }
 
     /**
-     * Returns the window of a size, which ends at the end of time at the latest.
-     *
-     * @param startMs in ms since the epoch
-     * @param sizeMs in ms
+     * Returns the window with the given start (epoch milliseconds) and size, capping its end at {@code Long.MAX_VALUE}.
      */
     public static TimeWindow ofSize(long startMs, long sizeMs) {
         long endMs = startMs + sizeMs;

@@ -5,11 +5,10 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of several grouped streams by windows of time, to be aggregated into one table (KIP-150): each stream has its own
- * aggregator, and all of them change the same aggregates. Which records are dropped is said at {@link TimeWindowedKStream}; stream time
- * is that of all streams.
+ * Cogrouped streams that are aggregated per key and time window (KIP-150). Each stream has its own aggregator;
+ * aggregates and stream time are shared. Records are dropped as described in {@link TimeWindowedKStream}.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  *
  * @param <K> the keys of the groups
  * @param <V> the aggregates
@@ -35,10 +34,9 @@ public interface TimeWindowedCogroupedKStream<K extends @Nullable Object, V exte
     /**
      * Aggregates the records of each key and window.
      *
-     * @param initializer what an aggregate starts from
-     * @param named the operator's name, from which its processors take theirs
-     * @param materialized how the aggregates are kept; serdes that it leaves open are the configured defaults, not those of the streams
-     * @return the aggregates
+     * @param named the prefix of the processor names
+     * @param materialized configures the state store; unset serdes fall back to the configured defaults, not to those
+     *     of the streams
      */
     KTable<Windowed<K>, V> aggregate(
             Initializer<V> initializer, Named named, Materialized<K, V, WindowStore<Bytes, byte[]>> materialized);

@@ -11,9 +11,9 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads keys in windows of time, of which the bytes have the start; the end is known from the size of the windows.
+ * Deserializes time-windowed keys. Only the window start is serialized; the end is computed from the window size.
  *
- * <p>Owner: who made it; as thread-safe as the deserializer inside.
+ * <p>Once configured, it is thread-safe if the inner deserializer is.
  *
  * @param <T> the keys
  */
@@ -22,7 +22,7 @@ public class TimeWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
     /** Name of the setting that says how large the windows are, in ms. */
     public static final String WINDOW_SIZE_MS_CONFIG = "window.size.ms";
 
-    /** Name of the setting that says what reads the keys. */
+    /** The setting for the class of the inner key deserializer. */
     public static final String WINDOWED_INNER_DESERIALIZER_CLASS = "windowed.inner.deserializer.class";
 
     private static final int SEQUENCE_BYTES = Integer.BYTES;
@@ -31,13 +31,13 @@ public class TimeWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
     private @Nullable Long windowSize;
     private boolean isChangelogTopic;
 
-    /** For clients that make it from settings. */
+    /** Creates an instance that must be set up with {@code configure} before use. */
     public TimeWindowedDeserializer() {}
 
     /**
-     * Reads keys with another deserializer.
+     * Wraps the given key deserializer.
      *
-     * @param windowSize size of the windows in ms; null if it will be configured
+     * @param windowSize in milliseconds; null if it will be configured
      */
     public TimeWindowedDeserializer(Deserializer<T> inner, @Nullable Long windowSize) {
         this.inner = inner;
@@ -50,9 +50,9 @@ public class TimeWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
     }
 
     /**
-     * Takes from the settings what was not given: the deserializer of the keys, and the size of the windows.
+     * Reads the inner deserializer and window size from the configuration, unless they were passed to the constructor.
      *
-     * @throws ConfigException if one of them is missing, given twice and differently, or cannot be made
+     * @throws ConfigException if a required value is missing, is invalid or conflicts with a constructor argument
      */
     @Override
     public void configure(Map<String, ?> configs, boolean isKey) {
@@ -134,7 +134,7 @@ public class TimeWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
         }
     }
 
-    /** Sets whether keys are those of a window store's changelog, which have a number behind the start. */
+    /** Sets whether keys come from a window store's changelog, where a sequence number follows the window start. */
     public void setIsChangelogTopic(boolean isChangelogTopic) {
         this.isChangelogTopic = isChangelogTopic;
     }

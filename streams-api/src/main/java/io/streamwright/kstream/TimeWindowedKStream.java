@@ -5,11 +5,11 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a stream by groups and windows of time, to be aggregated: each record changes the aggregates of its key in the windows that
- * its timestamp is in. Records without a key are dropped; so are those that come when stream time has passed a window's end and grace
- * period, for that window. The time of an aggregate is the highest of its records' timestamps.
+ * A stream grouped by key and time window for aggregation. A record updates every window that contains its timestamp,
+ * except those whose end plus grace period stream time has passed. Records with a null key are dropped. An aggregate
+ * has the highest timestamp of its records.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  *
  * @param <K> the keys of the groups
  * @param <V> the values
@@ -88,11 +88,8 @@ public interface TimeWindowedKStream<K extends @Nullable Object, V extends @Null
     /**
      * Aggregates the records of each key and window.
      *
-     * @param initializer what an aggregate starts from
-     * @param aggregator adds a record, also one without a value
-     * @param named the operator's name
-     * @param materialized how the aggregates are kept
-     * @return the aggregates
+     * @param aggregator also called for null values
+     * @param materialized configures the result's state store
      */
     <VOut extends @Nullable Object> KTable<Windowed<K>, VOut> aggregate(
             Initializer<VOut> initializer,
@@ -101,9 +98,9 @@ public interface TimeWindowedKStream<K extends @Nullable Object, V extends @Null
             Materialized<K, VOut, WindowStore<Bytes, byte[]>> materialized);
 
     /**
-     * Returns the same, passing on results at other moments.
+     * Returns this windowed stream with the given emit strategy.
      *
-     * @throws IllegalArgumentException if the windows have no end to wait for
+     * @throws IllegalArgumentException if final results are requested for windows that never close
      */
     TimeWindowedKStream<K, V> emitStrategy(EmitStrategy emitStrategy);
 }

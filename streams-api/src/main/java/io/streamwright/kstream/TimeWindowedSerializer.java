@@ -9,31 +9,31 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes keys in windows of time: the serialized key, and the start of the window in eight bytes, big-endian.
+ * Serializes time-windowed keys as the inner key followed by the window start, a big-endian long.
  *
- * <p>Owner: who made it; as thread-safe as the serializer inside.
+ * <p>Once configured, it is thread-safe if the inner serializer is.
  *
  * @param <T> the keys
  */
 public class TimeWindowedSerializer<T> implements WindowedSerializer<T> {
 
-    /** Name of the setting that says what serializes the keys. */
+    /** The setting for the class of the inner key serializer. */
     public static final String WINDOWED_INNER_SERIALIZER_CLASS = "windowed.inner.serializer.class";
 
     private @Nullable Serializer<T> inner;
 
-    /** For clients that make it from settings. */
+    /** Creates an instance that must be set up with {@code configure} before use. */
     public TimeWindowedSerializer() {}
 
-    /** Serializes keys with another serializer. */
+    /** Wraps the given key serializer. */
     public TimeWindowedSerializer(Serializer<T> inner) {
         this.inner = inner;
     }
 
     /**
-     * Takes the serializer of the keys from the settings, unless it was given.
+     * Configures the inner serializer, creating it unless it was passed to the constructor.
      *
-     * @throws ConfigException if there is none, or it cannot be made
+     * @throws ConfigException if a required value is missing, is invalid or conflicts with a constructor argument
      */
     @Override
     public void configure(Map<String, ?> configs, boolean isKey) {

@@ -33,7 +33,7 @@ public final class TimeWindows extends Windows<TimeWindow> {
     }
 
     /**
-     * Returns tumbling windows that take no record behind their end.
+     * Returns tumbling windows without a grace period.
      *
      * @throws IllegalArgumentException if the size is not positive
      */
@@ -52,7 +52,7 @@ public final class TimeWindows extends Windows<TimeWindow> {
     }
 
     /**
-     * Returns the same, beginning a window at every multiple of the advance.
+     * Returns hopping windows of the same size that start at every multiple of the advance.
      *
      * @throws IllegalArgumentException if the advance is not positive or more than the size
      */

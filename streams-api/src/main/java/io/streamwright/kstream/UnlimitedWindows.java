@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One window that never ends; what is before its start is left aside. Immutable. */
+/** A single window that never ends. Records before its start are ignored. Immutable. */
 public final class UnlimitedWindows extends Windows<UnlimitedWindow> {
 
     /** Start of the window, in ms since the epoch. */
@@ -23,9 +23,10 @@ public final class UnlimitedWindows extends Windows<UnlimitedWindow> {
     }
 
     /**
-     * Returns the same from another start on.
+     * Returns a copy with the given start.
      *
-     * @throws IllegalArgumentException if the start lies before the epoch, or is too far away for milliseconds in a long
+     * @throws IllegalArgumentException if the start lies before the epoch, or is too far away for milliseconds in a
+     *     long
      */
     public UnlimitedWindows startOn(Instant start) throws IllegalArgumentException {
         try {

@@ -3,10 +3,10 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a value of two that were joined.
+ * Computes a join result from two values. It may be called again for values that it has already joined, also after an
+ * abort.
  *
- * <p>Called by any worker: it must be thread-safe, and it may be called again for the same values after an abort, and for values that
- * were joined before.
+ * <p>Must be thread-safe: any worker thread may call it.
  *
  * @param <V1> the values of this side
  * @param <V2> the values of the other side
@@ -16,11 +16,10 @@ import org.jspecify.annotations.Nullable;
 public interface ValueJoiner<V1 extends @Nullable Object, V2 extends @Nullable Object, VR extends @Nullable Object> {
 
     /**
-     * Joins two values.
+     * Returns the joined value.
      *
-     * @param value1 of this side; null if it is missing and the join has results for the other alone
-     * @param value2 of the other side; null alike
-     * @return the result
+     * @param value1 the left value; null for an unmatched right record
+     * @param value2 the right value; null for an unmatched left record
      */
     VR apply(V1 value1, V2 value2);
 }

@@ -3,9 +3,9 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a value of two that were joined, and may look at the key.
+ * Computes a join result from the key and two values.
  *
- * <p>Called by any worker: it must be thread-safe, and it may be called again for the same values after an abort.
+ * <p>Must be thread-safe: any worker thread may call it. It may be called again for the same record after an abort.
  *
  * @param <K1> the keys
  * @param <V1> the values of this side
@@ -20,12 +20,11 @@ public interface ValueJoinerWithKey<
         VR extends @Nullable Object> {
 
     /**
-     * Joins two values.
+     * Returns the joined value.
      *
-     * @param readOnlyKey the key of both; it must not be changed, as records with equal keys would go separate ways
-     * @param value1 of this side; null if it is missing and the join has results for the other alone
-     * @param value2 of the other side; null alike
-     * @return the result
+     * @param readOnlyKey must not be modified, as that would break partitioning
+     * @param value1 the left value; null for an unmatched right record
+     * @param value2 the right value; null for an unmatched left record
      */
     VR apply(K1 readOnlyKey, V1 value1, V2 value2);
 }

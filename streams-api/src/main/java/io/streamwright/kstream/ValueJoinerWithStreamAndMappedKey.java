@@ -3,9 +3,9 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a value of a stream's and a global table's, and may look at both keys.
+ * Computes a join result from the keys and values of a stream record and a global table row.
  *
- * <p>Called by any worker: it must be thread-safe, and it may be called again for the same values after an abort.
+ * <p>Must be thread-safe: any worker thread may call it. It may be called again for the same record after an abort.
  *
  * @param <StreamKey> the keys of the stream
  * @param <TableKey> the keys of the table
@@ -22,13 +22,11 @@ public interface ValueJoinerWithStreamAndMappedKey<
         VOut extends @Nullable Object> {
 
     /**
-     * Joins two values.
+     * Returns the joined value.
      *
-     * @param streamKey the record's key; it must not be changed
-     * @param tableKey what the key selector made of the record; null only if the join has results for records without a row
-     * @param streamValue the record's value
-     * @param tableValue the row's value; null alike
-     * @return the result
+     * @param streamKey must not be modified
+     * @param tableKey the lookup key from the key selector; can be null only in a left join
+     * @param tableValue null for an unmatched record in a left join
      */
     VOut apply(StreamKey streamKey, TableKey tableKey, StreamValue streamValue, TableValue tableValue);
 }

@@ -3,21 +3,16 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a value, or several, of a value.
+ * Maps a value to a new value, or to several.
  *
- * <p>Called by any worker: it must be thread-safe, and it may be called again for the same record after an abort.
+ * <p>Must be thread-safe: any worker thread may call it. It may be called again for the same record after an abort.
  *
- * @param <V> the values
- * @param <VR> what is made
+ * @param <V> the value type
+ * @param <VR> the result type
  */
 @FunctionalInterface
 public interface ValueMapper<V extends @Nullable Object, VR extends @Nullable Object> {
 
-    /**
-     * Maps one value.
-     *
-     * @param value the record's value
-     * @return what it becomes
-     */
+    /** Returns the mapped value. */
     VR apply(V value);
 }

@@ -3,24 +3,22 @@ package io.streamwright.kstream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a value, or several, of a value, and may look at the key.
+ * Maps a value to a new value, or to several, with read-only access to the key.
  *
- * <p>Called by any worker: it must be thread-safe, and it may be called again for the same record after an abort.
+ * <p>Must be thread-safe: any worker thread may call it. It may be called again for the same record after an abort.
  *
- * @param <K> the keys
- * @param <V> the values
- * @param <VR> what is made
+ * @param <K> the key type
+ * @param <V> the value type
+ * @param <VR> the result type
  */
 @FunctionalInterface
 public interface ValueMapperWithKey<
         K extends @Nullable Object, V extends @Nullable Object, VR extends @Nullable Object> {
 
     /**
-     * Maps one value.
+     * Returns the mapped value.
      *
-     * @param readOnlyKey the record's key; it must not be changed, as records with equal keys would go separate ways
-     * @param value the record's value
-     * @return what the value becomes
+     * @param readOnlyKey must not be modified, as that would break partitioning
      */
     VR apply(K readOnlyKey, V value);
 }

@@ -4,10 +4,10 @@ import io.streamwright.processor.ProcessorContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each row of a table a new value, and may use stores, the key, and what is known of the record at work.
+ * Computes a new value for each table row, with access to the key, state stores and record metadata.
  *
- * <p>Owner: the worker thread of the task that it was made for. Its fields are not part of the task's transaction: when a transaction is
- * aborted, the engine closes it and gets another one from the supplier. What has to last belongs into a store.
+ * <p>Called only by its task's worker thread. Its fields are not transactional: after an abort it is closed and
+ * replaced by a new instance. Keep durable state in a store.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -17,23 +17,23 @@ public interface ValueTransformerWithKey<
         K extends @Nullable Object, V extends @Nullable Object, VR extends @Nullable Object> {
 
     /**
-     * Prepares the transformer; called once, before any value. Stores are open.
+     * Initializes the transformer. Called once before the first value, with the stores open.
      *
-     * @param context what it works with until it is closed; it cannot forward
+     * @param context valid until the transformer is closed; does not support forwarding
      */
     void init(ProcessorContext context);
 
     /**
-     * Makes one value. It is called for new values, for old ones where an operator downstream needs them, and for rows that joins look up:
-     * so the same row may come several times.
+     * Transforms a value. A row may be passed several times: as a new value, as an old value needed downstream, and for
+     * join lookups.
      *
-     * @param readOnlyKey the row's key; it must not be changed
-     * @param value the row's value; null if the row is deleted or missing
-     * @return the new value; null: there is no such row downstream
+     * @param readOnlyKey must not be modified
+     * @param value null if the row is deleted or missing
+     * @return the new value, or null to delete the row downstream
      */
     @Nullable
     VR transform(K readOnlyKey, @Nullable V value);
 
-    /** Gives up what the transformer holds outside of its stores; called once. */
+    /** Releases resources other than state stores. Called once. */
     void close();
 }

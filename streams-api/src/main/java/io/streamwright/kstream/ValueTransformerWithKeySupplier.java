@@ -5,9 +5,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes transformers, and may bring their stores along (KIP-401).
+ * Creates transformers and optionally provides their stores (KIP-401).
  *
- * <p>Called by any worker: it must be thread-safe.
+ * <p>Must be thread-safe: any worker thread may call it.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -19,8 +19,8 @@ public interface ValueTransformerWithKeySupplier<
         extends ConnectedStoreProvider, Supplier<ValueTransformerWithKey<K, V, VR>> {
 
     /**
-     * Returns a new transformer: a different one at each call, as each task has its own, a new one after an abort, and each join that
-     * looks up rows through it one more.
+     * Returns a new transformer on every call. One is needed per task, after each abort, and for each join that looks
+     * up rows through it.
      */
     @Override
     ValueTransformerWithKey<K, V, VR> get();

@@ -3,9 +3,7 @@ package io.streamwright.kstream;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A stretch of time. Which of its ends are inside, its kind says. Immutable.
- */
+/** A time interval. Subclasses define whether its bounds are inclusive. Immutable. */
 public abstract class Window {
 
     /** Start of the window, in ms since the epoch. */
@@ -61,7 +59,7 @@ public abstract class Window {
     public abstract boolean overlap(Window other);
 
     @Override
-    @SuppressWarnings("EqualsGetClass") // kinds of windows have different ends: equal times do not make them the same
+    @SuppressWarnings("EqualsGetClass") // window types differ in which bounds are inclusive
     public boolean equals(@Nullable Object other) {
         return this == other
                 || (other != null

@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key in one window: what the results of a windowed aggregation are kept under. Immutable, as long as the key is.
+ * A key paired with a window, used as the result key of windowed aggregations. Immutable if the key is.
  *
  * @param <K> the key
  */

@@ -3,32 +3,27 @@ package io.streamwright.kstream;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** Serdes of keys in windows. Thread-safe: holds nothing. */
+/** Serdes for windowed keys. */
 public class WindowedSerdes {
 
-    /** Kept for programs that make one; there is nothing in it. */
+    /** Exists for compatibility; the class has only static members. */
     public WindowedSerdes() {}
 
     /**
-     * Keys in windows of time.
+     * A serde for time-windowed keys.
      *
-     * <p>Owner: who made it.
+     * <p>Once configured, it is thread-safe if the inner serde is.
      *
      * @param <T> the keys
      */
     public static class TimeWindowedSerde<T> extends Serdes.WrapperSerde<Windowed<T>> {
 
-        /** For clients that make it from settings. */
+        /** Creates an instance that must be set up with {@code configure} before use. */
         public TimeWindowedSerde() {
             super(new TimeWindowedSerializer<>(), new TimeWindowedDeserializer<>());
         }
 
-        /**
-         * Reads and writes keys with another serde.
-         *
-         * @param inner the serde of the keys
-         * @param windowSize size of the windows, in ms
-         */
+        /** Wraps the given key serde, for a window size in milliseconds. */
         public TimeWindowedSerde(Serde<T> inner, long windowSize) {
             super(
                     new TimeWindowedSerializer<>(inner.serializer()),
@@ -43,24 +38,20 @@ public class WindowedSerdes {
     }
 
     /**
-     * Keys in sessions.
+     * A serde for session-windowed keys.
      *
-     * <p>Owner: who made it.
+     * <p>Once configured, it is thread-safe if the inner serde is.
      *
      * @param <T> the keys
      */
     public static class SessionWindowedSerde<T> extends Serdes.WrapperSerde<Windowed<T>> {
 
-        /** For clients that make it from settings. */
+        /** Creates an instance that must be set up with {@code configure} before use. */
         public SessionWindowedSerde() {
             super(new SessionWindowedSerializer<>(), new SessionWindowedDeserializer<>());
         }
 
-        /**
-         * Reads and writes keys with another serde.
-         *
-         * @param inner the serde of the keys
-         */
+        /** Wraps the given key serde. */
         public SessionWindowedSerde(Serde<T> inner) {
             super(
                     new SessionWindowedSerializer<>(inner.serializer()),
@@ -69,19 +60,19 @@ public class WindowedSerdes {
     }
 
     /**
-     * Returns the serde of keys in windows of time.
+     * Returns a serde for time-windowed keys.
      *
-     * @param type of the keys, which {@link Serdes#serdeFrom(Class)} knows
-     * @param windowSize size of the windows, in ms
+     * @param type a key type supported by {@link Serdes#serdeFrom(Class)}
+     * @param windowSize in milliseconds
      */
     public static <T> Serde<Windowed<T>> timeWindowedSerdeFrom(Class<T> type, long windowSize) {
         return new TimeWindowedSerde<>(Serdes.serdeFrom(type), windowSize);
     }
 
     /**
-     * Returns the serde of keys in sessions.
+     * Returns a serde for session-windowed keys.
      *
-     * @param type of the keys, which {@link Serdes#serdeFrom(Class)} knows
+     * @param type a key type supported by {@link Serdes#serdeFrom(Class)}
      */
     public static <T> Serde<Windowed<T>> sessionWindowedSerdeFrom(Class<T> type) {
         return new SessionWindowedSerde<>(Serdes.serdeFrom(type));

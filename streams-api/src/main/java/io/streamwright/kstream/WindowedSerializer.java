@@ -5,9 +5,9 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes keys in windows of one kind; all windows of a key belong into one partition.
+ * A serializer of windowed keys that exposes the inner key, so that all windows of a key go to one partition.
  *
- * <p>Owner: who made it; as thread-safe as the serializer inside.
+ * <p>Once configured, it is thread-safe if the inner serializer is.
  *
  * @param <T> the keys
  */

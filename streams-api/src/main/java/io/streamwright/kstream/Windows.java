@@ -3,28 +3,24 @@ package io.streamwright.kstream;
 import java.util.Map;
 
 /**
- * How time is cut into windows that overlap or not, but do not depend on the records. Immutable.
+ * Defines windows, possibly overlapping, whose bounds do not depend on the records. Immutable.
  *
  * @param <W> the windows
  */
 public abstract class Windows<W extends Window> {
 
-    /** For windows that take no record behind their end. */
+    /** The grace period of windows that close as soon as they end. */
     protected static final long NO_GRACE_PERIOD = 0L;
 
     /** For subclasses. */
     protected Windows() {}
 
-    /**
-     * Returns the windows that a time is in, by their starts, the earliest first.
-     *
-     * @param timestamp in ms since the epoch
-     */
+    /** Returns the windows that contain a timestamp (epoch milliseconds), keyed by start time in ascending order. */
     public abstract Map<Long, W> windowsFor(long timestamp);
 
     /** Returns the size of the windows, in ms. */
     public abstract long size();
 
-    /** Returns how much stream time must have passed since a window's end until it takes no more records, in ms. */
+    /** Returns how long a window accepts records after its end, in milliseconds of stream time. */
     public abstract long gracePeriodMs();
 }

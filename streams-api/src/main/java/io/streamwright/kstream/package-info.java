@@ -1,8 +1,8 @@
 /**
- * What a program says in the DSL: streams, tables, their groupings, and the settings and functions that their operators take.
+ * The Streams DSL: streams, tables, groupings, and the options and functions of their operators.
  *
- * <p>Interfaces and settings only; {@code io.streamwright.dsl} records what is called. Used by the thread that builds a program;
- * the functions are called by workers. May use {@code processor}, {@code state} and {@code errors}.
+ * <p>{@code io.streamwright.dsl} implements the interfaces. They are used on the thread that builds the topology, while
+ * user functions run on worker threads. May use {@code processor}, {@code state} and {@code errors}.
  */
 @NullMarked
 package io.streamwright.kstream;
