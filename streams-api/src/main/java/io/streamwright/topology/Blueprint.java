@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A checked, complete program: what the engine runs. Immutable.
+ * A complete, validated topology in the form that the engine runs.
  *
- * @param subTopologies the parts that tasks run, by id; the ids of the global parts are left out
- * @param globals the parts that each keep a global store: a source of one topic, and the processor below it
+ * @param subTopologies the sub-topologies that tasks run, in id order; ids of global sub-topologies are skipped
+ * @param globals one sub-topology for each global store: a single-topic source and its processor
  * @param stores all stores, by name
- * @param repartitionTopics the internal topics between sub-topologies, by {@link TopicRef#name()}
- * @param copartitioned groups of topic names (as {@link TopicRef#name()}) that must have equally many partitions
+ * @param repartitionTopics the repartition topics, by {@link TopicRef#name()}
+ * @param copartitioned groups of topics, by {@link TopicRef#name()}, that must have the same partition count
  */
 public record Blueprint(
         List<SubTopology> subTopologies,
@@ -30,10 +30,10 @@ public record Blueprint(
     }
 
     /**
-     * Returns the same program, with stores as settings ask for them where it left that open.
+     * Returns a copy with the configured store defaults applied wherever the user made no choice.
      *
-     * @param kind what kind of store (KIP-954)
-     * @param headers whether rows keep headers (KIP-1285)
+     * @param kind the default store type (KIP-954)
+     * @param headers whether stores keep headers (KIP-1285)
      */
     public Blueprint withStoresOf(DslStoreSuppliers kind, boolean headers) {
         Map<String, StoreNode> decided = new HashMap<>();

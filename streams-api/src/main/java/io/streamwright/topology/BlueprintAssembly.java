@@ -12,11 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Puts a {@link Blueprint} together: every node gets what was said of it after it was added.
- *
- * <p>Owner: the call that assembles.
- */
+/** Builds a {@link Blueprint}, resolving each node's connected stores and internal topics. Not thread-safe. */
 final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
     private final Map<String, StoreBuilder<?>> stores;
     private final Map<String, Set<String>> storesOf;
@@ -25,13 +21,13 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
     private final Map<String, String> readOnlyKeepers;
     private final Map<String, CallSite> callSites;
 
-    /** The topics of each source that names them, found on the way. */
+    /** The topics of each source without a pattern, collected while visiting the nodes. */
     private final Map<String, List<TopicRef>> topicsRead = new HashMap<>();
 
     private final Set<TopicRef> topicsWritten = new HashSet<>();
 
     /**
-     * Starts with what a {@link TopologyGraph} holds.
+     * Creates an assembly from the contents of a {@link TopologyGraph}.
      *
      * @param stores all stores, by name
      * @param storesOf the stores of each processor that has any, by the processor's name
@@ -55,12 +51,12 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
     }
 
     /**
-     * Returns the blueprint.
+     * Builds and validates the blueprint.
      *
      * @param groups the nodes of each sub-topology, by id
-     * @param globalKeepers the processors that keep global stores
-     * @param copartitionedSources the sources whose topics must have equally many partitions
-     * @param contents what the DSL keeps in stores, by their names
+     * @param globalKeepers the processors that update global stores
+     * @param copartitionedSources groups of sources whose topics must have the same partition count
+     * @param contents DSL metadata, by store name
      */
     Blueprint assemble(
             List<List<TopologyNode>> groups,
@@ -141,7 +137,7 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
                 node.partitioner());
     }
 
-    /** Returns the topic as internal if it was declared as a repartition topic, whoever names it. */
+    /** Resolves any reference to a declared repartition topic to that internal topic. */
     private TopicRef resolved(TopicRef topic) {
         RepartitionTopic declared = repartitionTopics.get(topic.name());
         if (declared != null) {
@@ -198,7 +194,7 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
         });
     }
 
-    /** Returns the groups of topics; groups that share a topic are one, and a topic alone is no group. */
+    /** Returns the copartition groups, merging those that overlap and dropping those with a single topic. */
     private List<Set<String>> copartitionedTopics(List<Set<String>> copartitionedSources) {
         List<Set<String>> groups = new ArrayList<>();
         for (Set<String> sources : copartitionedSources) {

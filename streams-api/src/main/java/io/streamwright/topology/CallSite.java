@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The place in the program at which a node was asked for, for messages. Immutable.
+ * The location in user code that created a node, for error messages.
  *
- * @param call what was called, such as {@code KStream.groupByKey}
- * @param place from where, such as {@code WordCount.build(WordCount.java:42)}
+ * @param call the API method, such as {@code KStream.groupByKey}
+ * @param place the calling frame, such as {@code WordCount.build(WordCount.java:42)}
  */
 public record CallSite(String call, String place) {
-    /** The classes between the program's call and the one who asks for its place. */
+    /** Library packages whose stack frames are skipped to find the user's call. */
     private static final Set<String> PACKAGES =
             Set.of("io.streamwright.dsl", "io.streamwright.kstream", "io.streamwright.topology");
 
@@ -20,7 +20,7 @@ public record CallSite(String call, String place) {
 
     private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
-    /** Returns the place of the call by which the program came to the caller; empty if no program is at work. */
+    /** Returns the innermost call from user code into the library on the current stack, if any. */
     public static Optional<CallSite> here() {
         return WALKER.walk(frames -> {
             Iterator<StackFrame> outward = frames.iterator();
@@ -43,7 +43,7 @@ public record CallSite(String call, String place) {
                         && outermost.getClassLoader() == CallSite.class.getClassLoader());
     }
 
-    /** The DSL's interfaces are what the program knows, not the classes behind them. */
+    /** Names a DSL method by its public interface rather than its implementation class. */
     private static String nameOf(StackFrame call) {
         Class<?> type = call.getDeclaringClass();
         boolean hidden = type.getPackageName().equals("io.streamwright.dsl");

@@ -4,14 +4,14 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serializer or deserializer of the DSL around one of the program's, which falls back to the configured defaults.
+ * A DSL serializer or deserializer that wraps the user's, or the configured default if the user gave none.
  *
- * <p>The engine calls it once, before the first record, for every serializer and deserializer in a {@link Blueprint}.
+ * <p>The engine passes the defaults once, before the first record, to each implementation in a {@link Blueprint}.
  */
 public interface DefaultSerdesAware {
 
     /**
-     * Takes the configured defaults for whatever the program left open.
+     * Supplies the defaults for any serde that the user did not specify.
      *
      * @param keySerde the configured default key serde; null if none is configured
      * @param valueSerde the configured default value serde; null if none is configured

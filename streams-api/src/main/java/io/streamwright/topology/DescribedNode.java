@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node of a description. Two are equal if they print the same.
+ * A node of a topology description. Nodes are equal if their string forms are.
  *
- * <p>Immutable once {@link DescribedTopology} has linked it to its neighbours, before anybody else sees it.
+ * <p>Immutable once {@link DescribedTopology} has linked it to its neighbours, which happens before publication.
  */
 abstract sealed class DescribedNode implements TopologyDescription.Node {
     private final String name;
@@ -26,7 +26,7 @@ abstract sealed class DescribedNode implements TopologyDescription.Node {
         this.name = name;
     }
 
-    /** Takes the neighbours, in the order in which they are printed. */
+    /** Sets the predecessors and successors, in print order. */
     final void link(List<DescribedNode> before, List<DescribedNode> after) {
         predecessors.addAll(before);
         successors.addAll(after);
@@ -74,7 +74,6 @@ abstract sealed class DescribedNode implements TopologyDescription.Node {
                 : nodes.stream().map(TopologyDescription.Node::name).collect(joining(", "));
     }
 
-    /** A source. */
     static final class Source extends DescribedNode implements TopologyDescription.Source {
         private final @Nullable Set<String> topics;
         private final @Nullable Pattern pattern;
@@ -108,7 +107,6 @@ abstract sealed class DescribedNode implements TopologyDescription.Node {
         }
     }
 
-    /** A processor. */
     static final class Processor extends DescribedNode implements TopologyDescription.Processor {
         private final Set<String> stores;
 
@@ -133,7 +131,6 @@ abstract sealed class DescribedNode implements TopologyDescription.Node {
         }
     }
 
-    /** A sink. */
     static final class Sink extends DescribedNode implements TopologyDescription.Sink {
         private final SinkNode.Target target;
 

@@ -13,22 +13,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * A program as {@link TopologyDescription} shows it. Immutable.
- *
- * @param subtopologies the parts that tasks run, by id
- * @param globalStores the parts that keep global stores, by id
- */
+/** The implementation of {@link TopologyDescription}. Both sets iterate in id order. */
 record DescribedTopology(
         Set<TopologyDescription.Subtopology> subtopologies, Set<TopologyDescription.GlobalStore> globalStores)
         implements TopologyDescription {
 
     /**
-     * Describes a program.
+     * Describes a topology.
      *
      * @param groups the nodes of each sub-topology, by id
-     * @param globalKeepers the processors that keep global stores
-     * @param storesOf the stores of each processor that has any, by the processor's name
+     * @param globalKeepers the processors that update global stores
+     * @param storesOf the connected stores, by processor name
      */
     static DescribedTopology of(
             List<List<TopologyNode>> groups, Set<String> globalKeepers, Map<String, Set<String>> storesOf) {
@@ -86,7 +81,7 @@ record DescribedTopology(
                 + byId.values().stream().map(part -> "  " + part).collect(joining());
     }
 
-    /** A global store, and what keeps it. Immutable. */
+    /** The source and processor that update a global store. */
     private record Global(int id, TopologyDescription.Source source, TopologyDescription.Processor processor)
             implements TopologyDescription.GlobalStore {
         @Override
@@ -96,7 +91,7 @@ record DescribedTopology(
         }
     }
 
-    /** A sub-topology. Immutable. */
+    /** A sub-topology. */
     private record Part(int id, Set<TopologyDescription.Node> nodes) implements TopologyDescription.Subtopology {
         @Override
         public String toString() {
@@ -105,7 +100,6 @@ record DescribedTopology(
         }
     }
 
-    /** Describes one node. Immutable. */
     private record Description(Map<String, Set<String>> storesOf) implements TopologyNode.Cases<DescribedNode> {
         @Override
         public DescribedNode source(SourceNode node) {

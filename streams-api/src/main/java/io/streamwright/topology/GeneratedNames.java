@@ -9,14 +9,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Names that the program left to be generated: they change with the program, and with them what its stores and topics are called
- * (KIP-1111). Immutable.
+ * The names that the DSL generated because the user gave none (KIP-1111). They change when the topology changes, which
+ * renames stores and internal topics.
  *
- * @param names of nodes and stores, those that other names begin with included
+ * @param names generated node and store names, including those used as prefixes of other names
  */
 public record GeneratedNames(Set<String> names) {
 
-    /** Nothing was generated. */
     static final GeneratedNames NONE = new GeneratedNames(Set.of());
 
     public GeneratedNames {
@@ -28,9 +27,9 @@ public record GeneratedNames(Set<String> names) {
     }
 
     /**
-     * Refuses stores and internal topics with generated names.
+     * Checks that no store or internal topic has a generated name.
      *
-     * @throws TopologyException names all of them, with where the program asked for them
+     * @throws TopologyException listing all such names with their call sites
      */
     void refuseIn(Blueprint program) {
         Set<String> stores = new TreeSet<>();

@@ -9,15 +9,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Splits the nodes of a program into the sub-topologies that they form.
+ * Splits a topology's nodes into sub-topologies.
  *
- * <p>Nodes belong together if one forwards to the other or if they share a store. The parts are numbered by the node that
- * was added first, as Kafka Streams numbers them: task ids stay the same when a program moves here.
- *
- * <p>Owner: the call that splits.
+ * <p>Two nodes belong together if one forwards to the other or they share a store. Sub-topologies are numbered in the
+ * order of their first nodes, as in Kafka Streams, so a migrated application keeps its task ids. Each instance is
+ * confined to one call of {@link #split}.
  */
 final class NodeGroups {
-    /** From a node to another one of its group that stands for it; a node that stands for its group maps to itself. */
+    /** The union-find parent of each node. A root maps to itself. */
     private final Map<String, String> representative = new HashMap<>();
 
     private NodeGroups() {}

@@ -1,12 +1,11 @@
 package io.streamwright.topology;
 
 /**
- * The stream time of an operator that closes windows or buffers records. It belongs to the task's transaction.
+ * The stream time of an operator that closes windows or buffers records. It is committed and rolled back with the
+ * task's transaction.
  *
- * <p>It is normally the highest timestamp that the operator has seen. It trails that while older records are still on
- * their way, and a watermark can advance it without a record.
- *
- * <p>Owner: the task.
+ * <p>It is normally the highest timestamp that the operator has seen. It lags behind that while older records are still
+ * in flight, and a watermark can advance it without a record. Used only on the task's worker thread.
  */
 public interface OperatorClock {
     /** The value of a time or note that is not known. */
@@ -19,12 +18,16 @@ public interface OperatorClock {
     long observe(long timestamp);
 
     /**
-     * Returns whether the transaction takes another due result; call it before each one. If not, the operator must stop
-     * emitting. The task then commits, and calls the operator's listener before it takes more input.
+     * Returns whether the current transaction has room for another due result; call it before each one. If not, the
+     * operator must stop emitting. The task then commits, and calls the operator's listener before processing more
+     * input.
      */
     boolean mayEmit();
 
-    /** Returns a note, or {@link #NONE}. Read it in {@code init}: a commit keeps only the notes that were used. */
+    /**
+     * Returns the value stored with {@link #setNote}, or {@link #NONE}. Read it in {@code init}, because a commit keeps
+     * only the notes that were accessed.
+     */
     long note(String key);
 
     /** Sets a number that is committed with the offsets; {@link #NONE} removes it. */

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A context that takes down what operators tell their task, beside what they forward.
+ * The internal processor context through which DSL operators report dropped records and track time.
  *
- * <p>Owner: the task.
+ * <p>Used only on the task's worker thread.
  */
 public interface OperatorNotes {
-    /** No window of a store has closed yet. */
+    /** Returned by {@link #closedMs} if no window of the store has closed yet. */
     long NONE_CLOSED_MS = -1;
 
     /**
@@ -35,23 +35,23 @@ public interface OperatorNotes {
     long timeMs(String clock);
 
     /**
-     * Returns the time up to which windows of a store have closed, their final results passed on; {@link #NONE_CLOSED_MS} if none has. It
-     * is committed with the offsets, where Kafka Streams keeps it too.
+     * Returns the window close time up to which a store's final results have been emitted, or {@link #NONE_CLOSED_MS}.
+     * It is committed with the offsets, as in Kafka Streams.
      */
     long closedMs(String store);
 
-    /** The final results of windows that close up to a time were passed on. */
+    /** Records that final results have been emitted for the windows that close up to {@code closeMs}. */
     void closed(String store, long closeMs);
 
     /**
-     * Has this processor receive a record when an ancestor's current {@code forward} has reached all its children. Processors that wait
-     * for the same ancestor get their records upstream first.
+     * Schedules a record for delivery to this processor once an ancestor's current {@code forward} has reached all its
+     * children. Processors that wait for the same ancestor get their records upstream first.
      *
      * @param ancestors node names, upstream first; the first one that is forwarding counts
      * @return false if none of them is forwarding; the record is not delivered then
      */
     boolean afterForward(List<String> ancestors, Record<?, ?> record);
 
-    /** Returns a store of the task without a connection to it, which would show in the topology's description. */
+    /** Returns any store of the task. Unlike a connected store, it does not appear in the processor's description. */
     StateStore taskStore(String name);
 }

@@ -5,17 +5,16 @@ import io.streamwright.processor.api.RecordMetadata;
 import java.util.Optional;
 
 /**
- * A processor's context that can forward what an earlier record of the input has brought about.
+ * A processor context that can forward a delayed result with the metadata of the input record that caused it.
  *
- * <p>Owner: the worker thread of the task.
+ * <p>Used only on the task's worker thread.
  */
 public interface OriginContext {
 
     /**
-     * Forwards a record to all children, which are told that it came from there.
+     * Forwards a record to all children, which see {@code origin} as its record metadata.
      *
-     * @param record what to forward
-     * @param origin where the record came from that has brought it about; empty if the program made it
+     * @param origin empty if the record does not derive from an input record
      */
     <K, V> void forward(Record<K, V> record, Optional<RecordMetadata> origin);
 }

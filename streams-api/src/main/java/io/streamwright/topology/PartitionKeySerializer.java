@@ -4,16 +4,11 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serializer of keys of which only a part decides the partition, where the program has no partitioner: records of one key go to
- * one partition, whatever their windows.
+ * A key serializer whose keys are partitioned by only one of their components, unless a custom partitioner is set. This
+ * sends all windows of a key to the same partition.
  */
 public interface PartitionKeySerializer {
 
-    /**
-     * Returns the bytes whose hash decides the partition.
-     *
-     * @param key what is serialized
-     * @return null if the key decides nothing
-     */
+    /** Returns the bytes to hash for partitioning, or null if the key does not determine the partition. */
     byte @Nullable [] partitionKey(String topic, Headers headers, Object key);
 }

@@ -12,14 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the order in which Kafka Streams prints the nodes of a sub-topology, so that descriptions are equal to the character.
+ * Orders a sub-topology's nodes as Kafka Streams prints them, so that descriptions match exactly.
  *
- * <p>Nodes are printed by the number of paths that start at them, the most first, then by name. The neighbours of a node are
- * printed in the order that held when they were linked, though, while the paths were still being counted; and links are made
- * in the order in which a hash map yields the names. Both hash collections and both sorted sets below are therefore part of
- * the result, not a choice.
- *
- * <p>Owner: the call that describes.
+ * <p>Nodes are sorted by the number of paths that start at them, descending, then by name. A node's neighbours,
+ * however, are sorted by the partial path counts at the time they were linked, and links are made in hash map order.
+ * Replacing the hash collections or sorted sets in this class would therefore change the output.
  */
 final class PrintOrder {
     private static final Comparator<Place> MOST_PATHS_FIRST =
@@ -51,7 +48,7 @@ final class PrintOrder {
         return places.values().stream().sorted(MOST_PATHS_FIRST).toList();
     }
 
-    /** Where a node stands among the others. Owner: the call that describes. */
+    /** A node with its neighbours and path count. Not thread-safe. */
     static final class Place {
         private final TopologyNode node;
         private final TreeSet<Place> before = new TreeSet<>(MOST_PATHS_FIRST);

@@ -7,12 +7,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * A node that runs a processor. Immutable.
+ * A node that runs a processor.
  *
- * @param name the node's name
- * @param parents the nodes that forward to it
- * @param work makes the processor, once for each task and again whenever the task rewinds
- * @param stores the names of the stores that the processor may use
+ * @param work creates the processor, once for each task and again whenever the task rewinds
+ * @param stores the names of the connected stores
  */
 public record ProcessorNode(String name, List<String> parents, Work work, Set<String> stores) implements TopologyNode {
     public ProcessorNode {
@@ -25,7 +23,7 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
         return cases.processor(this);
     }
 
-    /** What a processor node runs: a processor that may change keys, or one that may not. */
+    /** The supplier of a node's processor, either regular or fixed-key. */
     public sealed interface Work {
         /** Returns whether it is a DSL operator, whose effect on timestamps is known. */
         boolean isBuiltIn();

@@ -7,36 +7,29 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records of a stream that wait for their time, each by itself, inside of their task's transaction (KIP-923).
+ * A transactional buffer that holds stream records until they are due (KIP-923). A key may have multiple records.
  *
- * <p>It also keeps the stream time of its operator, so that one that begins anew after an abort or a crash lets the same records go as it
- * did before.
- *
- * <p>Owner: the worker thread of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>It also stores the operator's stream time, so that the same records are released after an abort or a crash. Used
+ * only on the task's worker thread.
  */
 public interface RecordBuffer<K extends @Nullable Object, V> extends StateStore, StreamTimeKeeper {
 
     /**
-     * A record that waited. Immutable, but for its headers.
+     * A record removed from the buffer, with its original timestamp and headers.
      *
-     * @param record as it came, with its timestamp and headers
-     * @param origin where it came from; empty if the program made it
+     * @param origin the input record's metadata; empty if the record does not derive from one
      */
     record Waited<K extends @Nullable Object, V>(Record<K, V> record, Optional<RecordMetadata> origin) {}
 
-    /** Adds a record, which brings stream time to its timestamp if that is later. */
+    /** Adds a record, and advances stream time to its timestamp if that is later. */
     void put(Record<K, V> record, Optional<RecordMetadata> origin);
 
     /**
-     * Removes the earliest record in a range of time: of several with the same timestamp that with the smallest serialized key, and of
-     * those that which came first.
+     * Removes and returns the earliest record in a time range. Ties are broken by serialized key, then by arrival.
      *
-     * @param fromMs no record waits that is earlier
-     * @param toMs the end of the range, which is inside
-     * @return null if none waits
+     * @param fromMs a lower bound for the timestamps of all buffered records
+     * @param toMs the inclusive end of the range
+     * @return null if the range has no record
      */
     @Nullable
     Waited<K, V> take(long fromMs, long toMs);

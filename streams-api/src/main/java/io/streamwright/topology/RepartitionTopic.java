@@ -3,11 +3,10 @@ package io.streamwright.topology;
 import java.util.OptionalInt;
 
 /**
- * An internal topic that carries records from one sub-topology to another, by their new key. Immutable.
+ * An internal topic that repartitions records by their new key between two sub-topologies.
  *
- * @param topic the topic; always internal
- * @param partitions the number of partitions the program asked for; empty: as many as the largest topic read by the
- *     sub-topology that writes it
+ * @param partitions the requested partition count; if empty, the highest partition count among the inputs of the
+ *     writing sub-topology
  */
 public record RepartitionTopic(TopicRef topic, OptionalInt partitions) {
     public RepartitionTopic {

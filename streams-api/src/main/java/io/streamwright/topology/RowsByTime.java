@@ -2,18 +2,12 @@ package io.streamwright.topology;
 
 import java.util.List;
 
-/**
- * A store of values with timestamps that also finds its rows in the order of time, inside of its task's transaction.
- *
- * <p>Owner: the worker thread of its task.
- *
- * @param <K> the keys
- */
+/** A timestamped store with a transactional index by timestamp. Used only on the task's worker thread. */
 public interface RowsByTime<K> {
 
     /**
-     * Returns the keys of the first rows whose time is not after a given one, in the order of time. Costs in proportion to their number; next to
-     * nothing if there are none.
+     * Returns up to {@code maxKeys} keys whose timestamps are at most {@code timeMs}, oldest first. The cost is
+     * proportional to the number of keys returned.
      *
      * @param timeMs in ms since the epoch; may be negative
      */

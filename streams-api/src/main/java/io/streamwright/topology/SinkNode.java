@@ -9,7 +9,7 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that writes topics. Immutable.
+ * A node that writes to topics.
  *
  * @param name the node's name
  * @param parents the nodes that forward to it
@@ -30,7 +30,7 @@ public record SinkNode(
         parents = List.copyOf(parents);
     }
 
-    /** Returns the same with further parents. */
+    /** Returns a copy with additional parents. */
     SinkNode withParents(Collection<String> further) {
         List<String> all = new ArrayList<>(parents);
         all.addAll(further);
@@ -45,17 +45,9 @@ public record SinkNode(
     /** Where a sink's records go. */
     public sealed interface Target {}
 
-    /**
-     * Every record goes to one topic.
-     *
-     * @param topic the topic
-     */
+    /** Sends every record to the same topic. */
     public record FixedTopic(TopicRef topic) implements Target {}
 
-    /**
-     * The program chooses the topic of each record; the topics must exist.
-     *
-     * @param extractor chooses
-     */
+    /** Sends each record to the topic that the extractor chooses, which must exist. */
     public record ChosenTopic(TopicNameExtractor<?, ?> extractor) implements Target {}
 }

@@ -9,7 +9,7 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that reads topics. Immutable.
+ * A node that reads topics.
  *
  * @param name the node's name
  * @param topics the topics read; empty if {@code pattern} selects them

@@ -3,9 +3,10 @@ package io.streamwright.topology;
 import java.util.Optional;
 
 /**
- * What the DSL knows about the rows of a store that its builder does not say.
+ * DSL metadata about a store's contents that the store builder does not expose.
  *
- * @param windows the window definition of an aggregation. Deployments are compared by this text, so its wording must not change
+ * @param windows the window definition of an aggregation. Deployments are compared by this text, so its wording must
+ *     not change
  * @param tableTopic the source topic, if the store holds the table of that topic
  */
 public record StoreContent(Optional<String> windows, Optional<String> tableTopic) {

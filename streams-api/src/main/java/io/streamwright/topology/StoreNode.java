@@ -7,15 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A store that processors of one sub-topology share, or a global one. Immutable.
+ * A store in the topology, either global or shared by processors of one sub-topology.
  *
- * @param builder makes the store
- * @param processors the names of the processors that may use it
- * @param sourceAsChangelog the source topic that serves as the store's changelog, if the rewriting found one; such a store
- *     writes no changelog of its own
- * @param restoredThrough the processor that the records of that topic go through when the store is restored, as they did when they
- *     first came; empty if the store is restored from the records as they are
- * @param content what the DSL keeps in it
+ * @param processors the names of the connected processors
+ * @param sourceAsChangelog the source topic that replaces the store's own changelog, if any
+ * @param restoredThrough the processor that reprocesses that topic during restoration; empty if the raw records are
+ *     restored directly
+ * @param content DSL metadata about the store's contents
  */
 public record StoreNode(
         StoreBuilder<?> builder,
@@ -27,7 +25,12 @@ public record StoreNode(
         processors = Set.copyOf(processors);
     }
 
-    /** Returns the same, with a store as settings ask for it if the program left that open. */
+    /**
+     * Returns a copy with the configured store defaults applied wherever the user made no choice.
+     *
+     * @param kind the default store type (KIP-954)
+     * @param headers whether stores keep headers (KIP-1285)
+     */
     StoreNode of(DslStoreSuppliers kind, boolean headers) {
         return builder instanceof DefaultedStoreBuilder open
                 ? new StoreNode(open.as(kind, headers), processors, sourceAsChangelog, restoredThrough, content)
@@ -39,7 +42,7 @@ public record StoreNode(
         return builder.name();
     }
 
-    /** Returns the topic that the store is restored from; empty if the program switched logging off. */
+    /** Returns the source or changelog topic that the store is restored from, or empty if there is none. */
     public Optional<TopicRef> changelog() {
         if (sourceAsChangelog.isPresent()) {
             return sourceAsChangelog;

@@ -1,10 +1,10 @@
 package io.streamwright.topology;
 
 /**
- * A store that knows, inside of its task's transaction, up to which time its operator has taken records; so an operator that begins
- * anew after an abort or a crash takes the same records as late as it did before.
+ * A store that tracks its operator's stream time transactionally, so that the operator treats the same records as late
+ * after an abort or a crash.
  *
- * <p>Owner: the worker thread of its task.
+ * <p>Used only on the task's worker thread.
  */
 public interface StreamTimeKeeper {
 

@@ -6,12 +6,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Nodes that are connected without a topic in between, and the stores they share: what one task runs. Immutable.
+ * The part of a topology that one task runs: nodes connected without a topic in between, and their stores.
  *
- * @param id number, as in task ids
+ * @param id the sub-topology number used in task ids
  * @param nodes the nodes, parents before children
- * @param stores the names of the stores used by its processors
- * @param callSites by name of a node, where the program asked for it, as far as that is known
+ * @param callSites the location in user code that created each node, by node name, where known
  */
 public record SubTopology(int id, List<TopologyNode> nodes, Set<String> stores, Map<String, CallSite> callSites) {
     public SubTopology {
@@ -20,13 +19,13 @@ public record SubTopology(int id, List<TopologyNode> nodes, Set<String> stores, 
         callSites = Map.copyOf(callSites);
     }
 
-    /** Returns a node's name, with where the program asked for it. */
+    /** Returns a node's name for messages, followed by its call site if known. */
     public String label(String node) {
         CallSite site = callSites.get(node);
         return site == null ? node : node + " (" + site + ")";
     }
 
-    /** Returns a processor and the source above it, alone, as they keep a store. */
+    /** Returns a copy reduced to the given store-updating processor and its source. */
     public SubTopology keeping(String processor) {
         List<TopologyNode> kept = nodes.stream()
                 .filter(node -> node.name().equals(processor))

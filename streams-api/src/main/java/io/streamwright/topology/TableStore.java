@@ -2,12 +2,7 @@ package io.streamwright.topology;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * A store as table operators use it, by serialized rows. The keys of window and session stores are {@code Windowed}.
- *
- * @param <K> the table's keys
- * @param <V> the table's values
- */
+/** Gives table operators access to a store's serialized rows. Window and session stores have {@code Windowed} keys. */
 public interface TableStore<K, V> {
     /** Returns the current row of a key, which may not {@linkplain StoredRow#exists exist}. */
     StoredRow<K, V> row(K key);

@@ -7,29 +7,23 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates of a table that wait for their time, one for each key, inside of their task's transaction.
+ * A transactional buffer that holds the latest table update for each key until it is due.
  *
- * <p>It also keeps the stream time of its operator, so that one that begins anew after an abort or a crash lets the same updates go as
- * it did before.
- *
- * <p>Owner: the worker thread of its task.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>It also stores the operator's stream time, so that the same updates are emitted after an abort or a crash. Used
+ * only on the task's worker thread.
  */
 public interface TimeOrderedBuffer<K extends @Nullable Object, V> extends StateStore, StreamTimeKeeper {
-    /** The time of the earliest update where there is none. */
+    /** Returned by {@link #firstTimeMs} if the buffer is empty. */
     long NOTHING_WAITS_MS = Long.MAX_VALUE;
 
     /**
-     * An update of a row. Immutable, but for its headers.
+     * An update of a table row.
      *
-     * @param key the row's key
-     * @param newValue the value from now on; null: the row is deleted
-     * @param oldValue the value until now; null: there was none. Of an update that leaves the buffer, the value that was passed on last
-     * @param timestamp of the record that made the update, in ms since the epoch
-     * @param headers of that record
-     * @param origin where that record came from; empty if the program made it
+     * @param newValue the new value, or null for a deletion
+     * @param oldValue the previous value, or null; in an update that leaves the buffer, the last emitted value
+     * @param timestamp the timestamp of the record that caused the update, in ms since the epoch
+     * @param headers that record's headers
+     * @param origin that record's metadata; empty if it does not derive from an input record
      */
     record Update<K extends @Nullable Object, V>(
             K key,
@@ -40,23 +34,23 @@ public interface TimeOrderedBuffer<K extends @Nullable Object, V> extends StateS
             Optional<RecordMetadata> origin) {}
 
     /**
-     * A row of which an update waits. Immutable.
+     * A row with a buffered update.
      *
-     * @param passedOn its value as it was passed on last; null: it was not, or as deleted
+     * @param passedOn the last emitted value; null if there is none or it was a tombstone
      */
     record Waiting<V>(@Nullable V passedOn) {}
 
-    /** Takes note that stream time has come this far; times before it say nothing new. */
+    /** Advances stream time. Earlier times are ignored. */
     void advance(long streamTimeMs);
 
     /**
-     * Adds an update. One that replaces another of its key takes its place, and with it its time.
+     * Adds an update. If it replaces a buffered update of the same key, it inherits that update's buffer time.
      *
-     * @param timeMs by which updates are ordered
+     * @param timeMs the buffer time, by which updates are ordered
      */
     void put(long timeMs, Update<K, V> update);
 
-    /** Returns the row of a key of which an update waits; null if none does. */
+    /** Returns the row of a key that has a buffered update, or null if it has none. */
     @Nullable
     Waiting<V> waiting(K key);
 
@@ -64,15 +58,15 @@ public interface TimeOrderedBuffer<K extends @Nullable Object, V> extends StateS
     long firstTimeMs();
 
     /**
-     * Removes the earliest update; of several with the same time, that with the smallest serialized key.
+     * Removes and returns the earliest update. Ties are broken by serialized key.
      *
-     * @throws java.util.NoSuchElementException if none waits
+     * @throws java.util.NoSuchElementException if the buffer is empty
      */
     Update<K, V> takeFirst();
 
-    /** Returns how many updates wait. */
+    /** Returns the number of buffered updates. */
     int records();
 
-    /** Returns about how many bytes they take. */
+    /** Returns the approximate size of the buffered updates, in bytes. */
     long bytes();
 }

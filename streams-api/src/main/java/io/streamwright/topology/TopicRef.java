@@ -1,10 +1,10 @@
 package io.streamwright.topology;
 
 /**
- * A topic as the program names it. Immutable.
+ * A reference to a topic in a topology.
  *
- * @param name the topic's name; for an internal topic the part behind {@code <application.id>-}
- * @param internal whether the engine creates and owns the topic, under the application's name
+ * @param name the topic name; for an internal topic, without the {@code <application.id>-} prefix
+ * @param internal whether the engine creates and owns the topic
  */
 public record TopicRef(String name, boolean internal) {
 
@@ -18,11 +18,7 @@ public record TopicRef(String name, boolean internal) {
         return new TopicRef(name, true);
     }
 
-    /**
-     * Returns the topic's name on the log.
-     *
-     * @param applicationId the application's id, prefix of its internal topics
-     */
+    /** Returns the full topic name, prefixed with the application id if the topic is internal. */
     public String resolve(String applicationId) {
         return internal ? applicationId + "-" + name : name;
     }

@@ -22,11 +22,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The graph of nodes and stores that a {@link io.streamwright.Topology} and the DSL add to, checked at every step.
+ * The mutable graph of nodes and stores behind {@link io.streamwright.Topology} and the DSL.
  *
- * <p>A call that is refused changes nothing. {@link TopologyException} names the node, what is wrong with it, and the remedy.
- *
- * <p>Owner: the thread that builds the program.
+ * <p>Every addition is validated. A rejected call changes nothing and throws a {@link TopologyException} that names the
+ * node, the problem and the remedy. Used only by the thread that builds the topology.
  */
 public final class TopologyGraph {
     /** All nodes in the order in which they were added: parents before children. */
@@ -37,10 +36,10 @@ public final class TopologyGraph {
     /** The stores of each processor that has any. Hash sets: their order is the one that descriptions print. */
     private final Map<String, Set<String>> storesOf = new LinkedHashMap<>();
 
-    /** The processors of each sink that forward to it without being shown as its parents. */
+    /** Additional parents of each sink, which the topology description omits. */
     private final Map<String, Set<String>> unshownParents = new LinkedHashMap<>();
 
-    /** The processor that keeps each global store, by the store's name. Its source is the processor's only parent. */
+    /** The processor that updates each global store, by store name. Its only parent is the store's source. */
     private final Map<String, String> globalKeepers = new LinkedHashMap<>();
 
     /** The processor that each read-only store or optimized source table is restored through, by the store's name. */
@@ -55,9 +54,9 @@ public final class TopologyGraph {
     private final ProcessorWrapper wrapper;
 
     /**
-     * Starts without nodes.
+     * Creates an empty graph.
      *
-     * @param wrapper sees the supplier of every processor, but for those that keep global stores
+     * @param wrapper applied to every processor supplier, except those of global and read-only stores
      */
     public TopologyGraph(ProcessorWrapper wrapper) {
         this.wrapper = requireNonNull(wrapper, "processor wrapper");
@@ -119,7 +118,7 @@ public final class TopologyGraph {
         CallSite.here().ifPresent(site -> callSites.put(node.name(), site));
     }
 
-    /** Takes down where the program asked for nodes, by their names, if it was not where they were added. */
+    /** Overrides the call sites of nodes, by name, for nodes that were added later than the user declared them. */
     public void callSites(Map<String, CallSite> known) {
         callSites.putAll(known);
     }
@@ -139,10 +138,9 @@ public final class TopologyGraph {
     }
 
     /**
-     * Lets a processor forward to a sink that was added before it. Descriptions do not show that, as those of Kafka Streams do not have
-     * it.
+     * Adds a processor as a parent of an existing sink. Descriptions omit this edge, to match those of Kafka Streams.
      *
-     * @throws TopologyException if the one is no processor or the other no sink
+     * @throws TopologyException if {@code sink} is not a sink or {@code processor} is not a processor
      */
     public void addUnshownParent(String sink, String processor) {
         if (!(nodes.get(sink) instanceof SinkNode) || !(nodes.get(processor) instanceof ProcessorNode)) {
@@ -181,13 +179,11 @@ public final class TopologyGraph {
     }
 
     /**
-     * Adds a store of every instance of the application, with the source and the processor that keep it. Logging is switched off: the
-     * topic is the store's changelog.
+     * Adds a global store with the source and processor that update it. Logging is disabled, because the source topic
+     * serves as the changelog.
      *
-     * @param builder of the store
-     * @param source reads one topic
-     * @param processor the name of the processor
-     * @param supplier of the processor; stores that it brings are left aside
+     * @param source must read exactly one topic
+     * @param supplier the processor's supplier; any stores that it declares are ignored
      * @throws TopologyException if a name is taken, or if another source reads the topic
      * @throws IllegalArgumentException if the supplier returns the same processor twice
      */
@@ -200,13 +196,12 @@ public final class TopologyGraph {
     }
 
     /**
-     * Adds a store of a task, with the source and the processor that keep it. Logging is switched off: the topic is the store's
-     * changelog, and the processor also runs when the store is restored. More nodes may be added below the source.
+     * Adds a partitioned read-only store with the source and processor that update it. Logging is disabled, because the
+     * source topic serves as the changelog; the processor also runs during restoration. The source may have other
+     * children.
      *
-     * @param builder of the store
-     * @param source reads one topic
-     * @param processor the name of the processor
-     * @param supplier of the processor; stores that it brings are left aside
+     * @param source must read exactly one topic
+     * @param supplier the processor's supplier; any stores that it declares are ignored
      * @throws TopologyException if a name is taken, or if another source reads the topic
      * @throws IllegalArgumentException if the supplier returns the same processor twice
      */
@@ -287,7 +282,7 @@ public final class TopologyGraph {
         return wrapped;
     }
 
-    /** A supplier of the DSL may only wrap the user's, so its processor decides. */
+    /** Checks the processor's class too, because a DSL supplier may just wrap a user's supplier. */
     private static boolean isBuiltIn(Supplier<?> supplier) {
         return isOfDsl(supplier) && isOfDsl(supplier.get());
     }
@@ -379,7 +374,7 @@ public final class TopologyGraph {
         }
     }
 
-    /** Declares a topic of sources and sinks as internal: the engine creates it, under the application's name. */
+    /** Declares a repartition topic, which the engine creates with the application id as its prefix. */
     public void addRepartitionTopic(RepartitionTopic topic) {
         RepartitionTopic present = repartitionTopics.putIfAbsent(topic.topic().name(), topic);
         if (present != null && !present.equals(topic)) {
@@ -388,7 +383,7 @@ public final class TopologyGraph {
         }
     }
 
-    /** Demands that the topics of these sources have equally many partitions, as their records meet by key. */
+    /** Requires the topics of these sources to have the same partition count, so that they can be joined by key. */
     public void copartition(Collection<String> sources) {
         for (String source : sources) {
             if (!(nodes.get(source) instanceof SourceNode)) {
@@ -398,12 +393,12 @@ public final class TopologyGraph {
         copartitionedSources.add(Set.copyOf(sources));
     }
 
-    /** Notes what the DSL keeps in a store. */
+    /** Records DSL metadata about a store's contents. */
     public void describeStore(String store, StoreContent content) {
         storeContents.put(store, content);
     }
 
-    /** Lets a store be restored from a topic that the program reads anyway, instead of from a changelog of its own. */
+    /** Uses a source topic as a store's changelog instead of a dedicated topic. */
     public void useSourceAsChangelog(String store, String topic) {
         if (changelogSources.putIfAbsent(store, topic) != null) {
             throw new TopologyException("store " + store + " is already restored from a source topic");
@@ -419,10 +414,10 @@ public final class TopologyGraph {
     }
 
     /**
-     * Returns the whole program, as the engine runs it. More may be added afterwards; the blueprint does not change then.
+     * Returns a snapshot of the topology for the engine to run. Later additions do not affect it.
      *
-     * @throws TopologyException if a repartition topic is not both written and read, or if a store is to be restored from a
-     *     topic that no source reads
+     * @throws TopologyException if a repartition topic is not both written and read, or if a store is to be restored
+     *     from a topic that no source reads
      */
     public Blueprint blueprint() {
         return new BlueprintAssembly(stores, storesOf, repartitionTopics, changelogSources, readOnlyKeepers, callSites)
@@ -430,21 +425,21 @@ public final class TopologyGraph {
                         groups(nodesToRun()), Set.copyOf(globalKeepers.values()), copartitionedSources, storeContents);
     }
 
-    /** Takes down which names the program left to be generated. */
+    /** Records which names the DSL generated. */
     public void generatedNames(GeneratedNames names) {
         generatedNames = names;
     }
 
     /**
-     * Demands that the program names its stores and internal topics.
+     * Checks that no store or internal topic has a generated name.
      *
-     * @throws TopologyException if one has a generated name; names all of them
+     * @throws TopologyException listing all such names with their call sites
      */
     public void requireGivenNames() {
         generatedNames.refuseIn(blueprint());
     }
 
-    /** Returns the program as people and drawing tools read it; it need not be complete. */
+    /** Describes the topology, which need not be complete. */
     public TopologyDescription describe() {
         return DescribedTopology.of(groups(nodes.values()), Set.copyOf(globalKeepers.values()), storesOf);
     }

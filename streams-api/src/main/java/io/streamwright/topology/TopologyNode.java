@@ -2,7 +2,7 @@ package io.streamwright.topology;
 
 import java.util.List;
 
-/** One named node of a topology. Immutable. */
+/** A named node of a topology. */
 public sealed interface TopologyNode permits SourceNode, ProcessorNode, SinkNode {
 
     /** Returns the name, unique within the topology. */
@@ -11,22 +11,18 @@ public sealed interface TopologyNode permits SourceNode, ProcessorNode, SinkNode
     /** Returns the names of the nodes that forward to this one, in the order in which they were given; empty for a source. */
     List<String> parents();
 
-    /** Calls the case that this node is. */
+    /** Calls the visitor method for this node type. */
     <R> R match(Cases<R> cases);
 
-    /**
-     * One method for each kind of node: a new kind breaks every caller at compile time.
-     *
-     * @param <R> what the caller makes of a node
-     */
+    /** A visitor with one method for each node type. */
     interface Cases<R> {
-        /** The node reads topics. */
+        /** Visits a source. */
         R source(SourceNode node);
 
-        /** The node runs a processor. */
+        /** Visits a processor. */
         R processor(ProcessorNode node);
 
-        /** The node writes a topic. */
+        /** Visits a sink. */
         R sink(SinkNode node);
     }
 }

@@ -1,9 +1,9 @@
 /**
- * The compiled program: named nodes, stores and internal topics, split into sub-topologies.
+ * The internal representation of a topology: nodes, stores and internal topics, split into sub-topologies.
  *
- * <p>{@link io.streamwright.topology.TopologyGraph} collects and checks it on the thread of the program that builds a topology.
- * {@link io.streamwright.topology.Blueprint} and all it holds is immutable data for the engine. Nothing here is part of the API
- * that programs are written against. May use the public packages.
+ * <p>{@link io.streamwright.topology.TopologyGraph} collects and validates them on the thread that builds the topology.
+ * The result is an immutable {@link io.streamwright.topology.Blueprint} for the engine. Not public API. May use the
+ * public packages.
  */
 @NullMarked
 package io.streamwright.topology;
