@@ -12,12 +12,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds a process for each task to run on: sticky, then balanced by as few moves as possible.
+ * Assigns active tasks to processes, keeping them in place where possible and balancing with the fewest moves.
  *
- * <p>Balanced means that no task could move to make the busier of two processes less busy: for all p and q,
- * {@code tasks(p) / workers(p) <= (tasks(q) + 1) / workers(q)}. Then no other spread has a smaller largest load.
- *
- * <p>Owner: the assignor that made it.
+ * <p>An assignment is balanced if {@code tasks(p) / workers(p) <= (tasks(q) + 1) / workers(q)} for all processes p and
+ * q. This minimizes the maximum load. Not thread-safe.
  */
 public final class ActivePlacement {
     private final ProcessLoads loads;
@@ -25,26 +23,24 @@ public final class ActivePlacement {
     private final Map<ProcessId, NavigableSet<TaskId>> tasksOf = new TreeMap<>();
     private final Map<TaskId, ProcessId> homes = new TreeMap<>();
 
-    /**
-     * Starts with processes without tasks.
-     *
-     * @param loads counts the tasks
-     * @param affinity says where a task can go with the least effort
-     */
+    /** Creates an empty placement, which updates {@code loads} as it assigns tasks. */
     public ActivePlacement(ProcessLoads loads, Affinity affinity) {
         this.loads = loads;
         this.affinity = affinity;
         loads.processes().forEach(process -> tasksOf.put(process, new TreeSet<>()));
     }
 
-    /** Leaves a task, which is not placed yet, where it was. */
+    /** Assigns an unplaced task to the given process, typically its previous owner. */
     public void keep(TaskId task, ProcessId process) {
         homes.put(task, process);
         tasksOf(process).add(task);
         loads.add(process, 1);
     }
 
-    /** Places tasks, each with the least busy of the processes that have most of it, among them with those that run the fewest like it. */
+    /**
+     * Assigns each task to the process with the smallest affinity distance. Ties are broken by load, then by the number
+     * of tasks of the same sub-topology.
+     */
     public void place(Collection<TaskId> tasks) {
         for (TaskId task : new TreeSet<>(tasks)) {
             ProcessId best = loads.processes().stream()
@@ -57,7 +53,7 @@ public final class ActivePlacement {
         }
     }
 
-    /** Moves tasks from the busiest to the least busy, until all are balanced as far as moving these tasks can. */
+    /** Moves the given tasks from the most to the least loaded processes until no move improves the balance. */
     public void balance(Collection<TaskId> movable) {
         NavigableSet<TaskId> allowed = new TreeSet<>(movable);
         while (true) {
@@ -85,12 +81,12 @@ public final class ActivePlacement {
 
     private record Move(TaskId task, ProcessId from, ProcessId to) {}
 
-    /** How much farther a task is from being able to run once it has moved. */
+    /** Returns the increase in affinity distance that a move causes. */
     private long loss(Move move) {
         return affinity.distance(move.task, move.to) - affinity.distance(move.task, move.from);
     }
 
-    /** Those that would be least busy with one task more. */
+    /** Returns the processes that would have the lowest load after receiving one more task. */
     private List<ProcessId> idlest() {
         ProcessId least = loads.processes().stream()
                 .min((a, b) -> loads.compare(a, 1, b, 1))
@@ -100,7 +96,7 @@ public final class ActivePlacement {
                 .toList();
     }
 
-    /** Those that are busiest, of all that have such tasks. */
+    /** Returns the most loaded processes among those with a movable task. */
     private List<ProcessId> busiest(NavigableSet<TaskId> allowed) {
         List<ProcessId> candidates = loads.processes().stream()
                 .filter(process -> !Collections.disjoint(tasksOf(process), allowed))
@@ -127,7 +123,7 @@ public final class ActivePlacement {
         return tasks;
     }
 
-    /** Returns where each task is, in order. */
+    /** Returns the process of each task, sorted by task id. */
     public Map<TaskId, ProcessId> homes() {
         return Collections.unmodifiableMap(homes);
     }

@@ -3,10 +3,10 @@ package io.streamwright.placement;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.assignment.ProcessId;
 
-/** How much a process has of a task already. Pure. */
+/** Ranks processes by how much of a task's state they already have. Must have no side effects. */
 @FunctionalInterface
 public interface Affinity {
 
-    /** Returns how far a process is from being able to run a task: 0 if it can at once, more the more is missing. */
+    /** Returns 0 if the process can run the task immediately, and a higher value the more state it lacks. */
     long distance(TaskId task, ProcessId process);
 }

@@ -6,20 +6,18 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Sends as much as possible through a network, as cheaply as possible.
+ * Computes a minimum-cost maximum flow. Not thread-safe.
  *
- * <p>Successive shortest paths: each round sends along the cheapest path of the residual network, found by Dijkstra's algorithm over
- * reduced costs. A node's potential is its distance in the rounds so far, which keeps reduced costs from being negative (Johnson; Ahuja,
- * Magnanti, Orlin, "Network Flows", section 9.7).
- *
- * <p>Owner: whoever made it.
+ * <p>Uses successive shortest paths: each iteration augments along the cheapest path of the residual network, found by
+ * Dijkstra's algorithm over reduced costs. A node's potential is its accumulated distance, which keeps reduced costs
+ * non-negative (Johnson; Ahuja, Magnanti, Orlin, "Network Flows", section 9.7).
  */
 final class MinCostFlow {
     private static final long UNREACHED = Long.MAX_VALUE;
 
     private final List<List<Edge>> edgesFrom = new ArrayList<>();
 
-    /** An edge and what runs along it; its twin runs the other way. */
+    /** A directed edge with its flow. Its twin is the reverse edge in the residual network. */
     static final class Edge {
         private final int to;
         private final long cost;
@@ -55,12 +53,7 @@ final class MinCostFlow {
         return edgesFrom.size() - 1;
     }
 
-    /**
-     * Adds an edge.
-     *
-     * @param capacity the most that runs along it, not negative
-     * @param cost of one unit, not negative
-     */
+    /** Adds an edge with a non-negative capacity and a non-negative cost per unit of flow. */
     Edge addEdge(int from, int to, int capacity, long cost) {
         if (capacity < 0 || cost < 0) {
             throw new IllegalArgumentException("edge with capacity=" + capacity + " cost=" + cost);
@@ -71,7 +64,7 @@ final class MinCostFlow {
         return edge;
     }
 
-    /** Sends what can be sent, and returns how much that is; {@link Edge#flow()} then tells where it runs. */
+    /** Computes the flow and returns its total. Afterwards, {@link Edge#flow()} gives the flow on each edge. */
     int send(int source, int sink) {
         long[] potential = new long[edgesFrom.size()];
         Edge[] reachedBy = new Edge[edgesFrom.size()];
@@ -90,7 +83,7 @@ final class MinCostFlow {
         return sent;
     }
 
-    /** Finds the cheapest path, and moves the potentials on: of nodes farther than the sink by the distance of the sink. */
+    /** Finds the cheapest augmenting path and adds each node's distance, capped at the sink's, to its potential. */
     private boolean findPath(int source, int sink, long[] potential, Edge[] reachedBy) {
         long[] distance = new long[edgesFrom.size()];
         boolean[] isSettled = new boolean[edgesFrom.size()];
@@ -124,7 +117,7 @@ final class MinCostFlow {
         return true;
     }
 
-    /** Ordered by distance, then by node, so that equal costs always have the same answer. */
+    /** A queue entry, ordered by distance and then by node so that ties are broken deterministically. */
     private record Reached(int node, long distance) implements Comparable<Reached> {
         @Override
         public int compareTo(Reached other) {

@@ -10,16 +10,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * How many tasks each process has, in proportion to its workers.
- *
- * <p>Owner: the placement that made it.
- */
+/** Tracks the load of each process, as tasks per worker thread. Not thread-safe. */
 public final class ProcessLoads {
     private final SortedMap<ProcessId, Integer> threads = new TreeMap<>();
     private final Map<ProcessId, Integer> tasks = new TreeMap<>();
 
-    /** Starts with processes that have no tasks. A process without workers counts as one with one. */
+    /** Starts all loads at zero. A process without workers is treated as having one. */
     public ProcessLoads(Map<ProcessId, KafkaStreamsState> processes) {
         processes.forEach((id, state) -> threads.put(id, Math.max(1, state.numProcessingThreads())));
     }
@@ -29,7 +25,7 @@ public final class ProcessLoads {
         return Collections.unmodifiableSortedSet(new TreeSet<>(threads.keySet()));
     }
 
-    /** Counts tasks that a process gets, or gives away if negative. */
+    /** Adds {@code count}, which may be negative, to a process's task count. */
     public void add(ProcessId process, int count) {
         tasks.merge(process, count, Integer::sum);
     }
@@ -38,14 +34,14 @@ public final class ProcessLoads {
         return tasks.getOrDefault(process, 0);
     }
 
-    /** Compares the loads of two processes, each with so many tasks more. Exact: fractions are never rounded. */
+    /** Compares the loads of two processes with the given additional tasks. Cross-multiplies to avoid rounding. */
     int compare(ProcessId first, int moreOfFirst, ProcessId second, int moreOfSecond) {
         return Long.compare(
                 (long) (count(first) + moreOfFirst) * threadsOf(second),
                 (long) (count(second) + moreOfSecond) * threadsOf(first));
     }
 
-    /** Returns the order of processes by load, as it is when it is asked; the least busy first. */
+    /** Returns a comparator that orders processes by their load at the time of comparison, lowest first. */
     public Comparator<ProcessId> byLoad() {
         return (first, second) -> compare(first, 0, second, 0);
     }

@@ -24,17 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Swaps tasks between processes so that fewer records cross racks (KIP-925), at the price of tasks that move.
+ * Swaps tasks between processes to reduce cross-rack traffic (KIP-925). Not thread-safe.
  *
- * <p>A task costs {@code trafficCost} for each of its partitions without a replica in the rack of its process, and
- * {@code nonOverlapCost} if it is not where it was. Each process has as many tasks as before.
- *
- * <p>Owner: the assignor that made it.
+ * <p>A task costs {@code trafficCost} for each of its partitions without a replica in its process's rack, plus {@code
+ * nonOverlapCost} if it moves. Each process keeps its task count.
  */
 public final class RackPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(RackPlacement.class);
 
-    /** Where tags count, replicas move one after the other; so often at most, as each time could open a way for the next. */
+    /** Limits the passes over standbys with tags. They move one replica at a time, and one move can enable another. */
     private static final int MAX_ROUNDS = 4;
 
     private final ApplicationState application;
@@ -43,14 +41,7 @@ public final class RackPlacement {
     private final int trafficCost;
     private final int nonOverlapCost;
 
-    /**
-     * Takes assignments to improve.
-     *
-     * @param application the tasks and the processes
-     * @param assignments what each process runs; changed, and processes that have none are added
-     * @param trafficCost the cost of a partition that is read across racks
-     * @param nonOverlapCost the cost of a task that moves
-     */
+    /** Creates an optimizer that modifies {@code assignments} in place, adding any missing processes. */
     public RackPlacement(
             ApplicationState application,
             Map<ProcessId, KafkaStreamsAssignment> assignments,
@@ -63,7 +54,7 @@ public final class RackPlacement {
         this.nonOverlapCost = nonOverlapCost;
     }
 
-    /** Returns whether a strategy is configured and the racks are known that it needs: those of all processes and partitions. */
+    /** Returns whether a rack-aware strategy is configured and the racks of all processes and partitions are known. */
     public static boolean isPossible(ApplicationState application, AssignedTask.Type type) {
         if (RackStrategy.of(application) == RackStrategy.NONE) {
             LOG.debug("racks are left out of account: rack.aware.assignment.strategy is none");
@@ -85,9 +76,8 @@ public final class RackPlacement {
     }
 
     /**
-     * Moves active tasks.
+     * Optimizes the placement of the given active tasks.
      *
-     * @param tasks which may move
      * @throws IllegalArgumentException if one is not assigned to exactly one process; nothing was changed
      */
     public void moveActive(SortedSet<TaskId> tasks) {
@@ -107,10 +97,8 @@ public final class RackPlacement {
     }
 
     /**
-     * Moves standbys, never to where the task is already; with tags configured, never to where the tags of the task's processes would be
-     * less different.
-     *
-     * @param tasks whose standbys may move
+     * Optimizes the placement of the given tasks' standbys. A standby never moves to a process that already hosts the
+     * task, and no move reduces the task's spread across the configured tags.
      */
     public void moveStandbys(SortedSet<TaskId> tasks) {
         StandbyPlacement.addMissing(application, assignments);

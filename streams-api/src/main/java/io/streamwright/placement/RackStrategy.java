@@ -2,13 +2,13 @@ package io.streamwright.placement;
 
 import io.streamwright.processor.assignment.ApplicationState;
 
-/** How racks are taken into account: {@code rack.aware.assignment.strategy} (KIP-925). */
+/** The values of {@code rack.aware.assignment.strategy} (KIP-925). */
 enum RackStrategy {
-    /** Not at all. */
+    /** Ignores racks. */
     NONE,
-    /** As little traffic as possible. */
+    /** Minimizes cross-rack traffic. */
     MIN_TRAFFIC,
-    /** As little traffic as possible while each sub-topology is spread evenly. */
+    /** Minimizes cross-rack traffic while spreading each sub-topology evenly. */
     BALANCE_SUBTOPOLOGY;
 
     static RackStrategy of(ApplicationState application) {

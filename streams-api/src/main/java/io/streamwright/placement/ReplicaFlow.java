@@ -12,19 +12,18 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /**
- * Spreads replicas of tasks anew, as cheaply as possible, so that each process has as many as before: a flow of minimal cost.
+ * Reassigns task replicas by solving a minimum-cost flow, preserving each process's replica count.
  *
- * <p>A unit runs from the source to a task, to a process that may have it, to the sink; a process lets through as many as it has now.
- * With balance by sub-topology there is a stage between, for each sub-topology and process, that lets through the process's share of the
- * sub-topology. Where that cannot be (a standby may not go everywhere), what is over costs more than all other costs together.
+ * <p>Each replica is one unit of flow from the source through its task and an eligible process to the sink. A process's
+ * capacity is its current replica count. Balancing by sub-topology inserts a node for each sub-topology and process,
+ * which admits the process's proportional share for free. Excess flow, which standby constraints can force, costs more
+ * than all other costs combined.
  *
- * <p>Of answers that cost the same, the one that moves the fewest replicas is taken, and of those the one that moves them to processes
- * that knew them before: costs are multiplied, and what is left of the digits counts moves.
- *
- * <p>Owner: the placement that made it; used once.
+ * <p>Ties favour fewer moves, and moves to processes that previously hosted the task: costs are scaled up so that their
+ * low-order part can count moves.
  */
 final class ReplicaFlow {
-    /** What one replica costs on a process. */
+    /** The cost of placing one replica on a process. */
     @FunctionalInterface
     interface Cost {
         long of(TaskId task, ProcessId process);
@@ -38,13 +37,11 @@ final class ReplicaFlow {
     private final int units;
 
     /**
-     * Takes a problem.
+     * Defines the problem to solve.
      *
-     * @param replicas where the replicas are now
-     * @param processes where they can be
-     * @param isAllowed which tasks may go to which processes where they are not
-     * @param cost what a replica costs somewhere
-     * @param knewBefore which processes have state of which tasks, perhaps
+     * @param replicas the current hosts of each task's replicas
+     * @param isAllowed whether a replica may move to a process that is not a current host
+     * @param knewBefore whether a process previously hosted a task and may still have its state
      */
     ReplicaFlow(
             Map<TaskId, Set<ProcessId>> replicas,
@@ -61,9 +58,9 @@ final class ReplicaFlow {
     }
 
     /**
-     * Returns where each replica is best.
+     * Returns the optimal hosts of each task's replicas.
      *
-     * @param balanced whether each sub-topology is to be spread like all of them together
+     * @param balanced whether to spread each sub-topology in proportion to the processes' replica counts
      */
     Map<TaskId, Set<ProcessId>> solve(boolean balanced) {
         MinCostFlow network = new MinCostFlow();
@@ -110,7 +107,7 @@ final class ReplicaFlow {
         return solution;
     }
 
-    /** What each task costs where it may be, with the cheapest place of each task at or just above zero. */
+    /** Returns each task's scaled cost on each eligible process, relative to its cheapest one, plus a move penalty. */
     private Map<TaskId, Map<ProcessId, Long>> costs() {
         Map<TaskId, Map<ProcessId, Long>> costs = new TreeMap<>();
         replicas.forEach((task, homes) -> {
@@ -135,7 +132,7 @@ final class ReplicaFlow {
         return knewBefore.test(task, process) ? 1 : 2;
     }
 
-    /** Adds the stage of one sub-topology: the share of a process, rounded up, is free. */
+    /** Adds one sub-topology's balancing nodes. Flow up to a process's proportional share, rounded up, is free. */
     private Map<ProcessId, Integer> sharesOf(
             int subtopology, MinCostFlow network, Map<ProcessId, Integer> exits, long tooMuch) {
         int size = replicas.entrySet().stream()

@@ -22,10 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds standbys to assignments: never beside the task itself, apart from each other by tags where tags are configured (KIP-708), and
- * on the least busy processes.
- *
- * <p>Owner: the assignor that made it.
+ * Assigns standbys to the least loaded processes that do not already host the task, spreading them across any
+ * configured tags (KIP-708). Not thread-safe.
  */
 public final class StandbyPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyPlacement.class);
@@ -37,20 +35,18 @@ public final class StandbyPlacement {
     private final Affinity affinity;
 
     /**
-     * Places by load and tags alone.
+     * Creates a placement that considers only load and tags.
      *
-     * @param application the tasks and the processes
-     * @param assignments what each process runs; standbys are added, and so are processes that have none
+     * @param assignments modified in place; missing processes are added
      */
     public StandbyPlacement(ApplicationState application, Map<ProcessId, KafkaStreamsAssignment> assignments) {
         this(application, assignments, loadsOf(application, assignments), (task, process) -> 0);
     }
 
     /**
-     * Places where there is something of the task before it looks at the load.
+     * Creates a placement that ranks processes by affinity first and load second.
      *
-     * @param loads how busy the processes are; standbys are counted
-     * @param affinity says which processes are to be preferred
+     * @param loads the current loads, which are updated as standbys are placed
      */
     public StandbyPlacement(
             ApplicationState application,
@@ -81,12 +77,12 @@ public final class StandbyPlacement {
         return loads;
     }
 
-    /** Returns whether a standby of a task has anything to follow. */
+    /** Returns whether the task has a changelog for a standby to read. */
     public static boolean hasChangelog(TaskInfo task) {
         return task.topicPartitions().stream().anyMatch(TaskTopicPartition::isChangelog);
     }
 
-    /** Adds as many standbys of each task with a changelog as are configured, or as there are processes for. */
+    /** Adds the configured number of standbys for each task with a changelog, or fewer if processes run out. */
     public void place() {
         int wanted = application.assignmentConfigs().numStandbyReplicas();
         SortedMap<TaskId, Integer> open = new TreeMap<>();
@@ -112,7 +108,7 @@ public final class StandbyPlacement {
         });
     }
 
-    /** Returns how many could not be placed. */
+    /** Places standbys on processes with distinct tag values, and returns the number left unplaced. */
     private int placeApart(TaskId task, int count, List<String> tags) {
         Optional<ProcessId> active = new TreeSet<>(assignments.keySet())
                 .stream()
@@ -136,7 +132,7 @@ public final class StandbyPlacement {
         return left;
     }
 
-    /** Replaces the standbys of a task by as many that have less to do to be standbys, if their tags are as different. */
+    /** Moves a task's standbys to the processes with the best affinity, unless that reduces the spread across tags. */
     private void keepNearest(TaskId task, List<String> tags) {
         List<ProcessId> placed = loads.processes().stream()
                 .filter(process -> has(process, task, AssignedTask.Type.STANDBY))
@@ -184,10 +180,10 @@ public final class StandbyPlacement {
     }
 
     /**
-     * Moves standbys from busier to less busy processes, until no move makes the busier of two less busy; tags stay as different as they
-     * are. A standby that loses the least by it moves first.
+     * Moves standbys to less loaded processes until no move improves the balance, preserving the spread across tags.
+     * The standby that loses the least affinity moves first.
      *
-     * @return whether one has moved
+     * @return whether any standby moved
      */
     public boolean balance() {
         MoveStandbyTaskPredicate isAllowed = TagSpread.keepingDifference(application);
@@ -206,7 +202,7 @@ public final class StandbyPlacement {
 
     private record Move(TaskId task, ProcessId from, ProcessId to) {}
 
-    /** The first move between the two that are least alike and have one. */
+    /** Finds a balancing move, trying the most loaded sources and the least loaded destinations first. */
     private Optional<Move> nextMove(MoveStandbyTaskPredicate isAllowed) {
         List<ProcessId> byLoad =
                 loads.processes().stream().sorted(loads.byLoad()).toList();

@@ -15,12 +15,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Which processes stand apart, by their tags, from those that have a task already (KIP-708).
+ * Tracks the client tag values of one task's hosts, to spread its replicas across them (KIP-708).
  *
- * <p>For each tag that counts, a process stands apart if its value is not that of a process in use. A tag with no more values than there
- * are processes in use sets nobody apart any more, and stops counting.
- *
- * <p>Owner: the placement that made it, for one task.
+ * <p>A tag is ignored once the task has at least as many hosts as the tag has distinct values. Not thread-safe.
  */
 final class TagSpread {
     private final Map<ProcessId, KafkaStreamsState> processes;
@@ -28,18 +25,13 @@ final class TagSpread {
     private final Map<String, Set<String>> usedValues = new HashMap<>();
     private int usedProcesses;
 
-    /**
-     * Starts with nobody in use.
-     *
-     * @param processes all processes
-     * @param tags the names of the tags that count
-     */
+    /** Creates a tracker for the given tag names, with no hosts yet. */
     TagSpread(Map<ProcessId, KafkaStreamsState> processes, Collection<String> tags) {
         this.processes = processes;
         this.tags = Set.copyOf(tags);
     }
 
-    /** Puts a process to use. */
+    /** Records that a process hosts a replica of the task. */
     void use(ProcessId process) {
         usedProcesses++;
         tagsOf(process).forEach((tag, value) -> {
@@ -60,7 +52,7 @@ final class TagSpread {
                 .count();
     }
 
-    /** Returns whether a process stands apart from all in use. */
+    /** Returns whether a process differs from all hosts in every tag that is still considered. */
     boolean isApart(ProcessId process) {
         Map<String, String> own = tagsOf(process);
         return usedValues.entrySet().stream().noneMatch(used -> {
@@ -77,7 +69,7 @@ final class TagSpread {
         return state.clientTags();
     }
 
-    /** Lets a standby move where the processes that have the task differ by their tags as much as before. */
+    /** Returns a predicate that allows a standby move unless it reduces the task's spread across tags. */
     static MoveStandbyTaskPredicate keepingDifference(ApplicationState application) {
         List<String> tags = application.assignmentConfigs().rackAwareAssignmentTags();
         Map<ProcessId, KafkaStreamsState> processes = application.kafkaStreamsStates(false);
@@ -97,7 +89,9 @@ final class TagSpread {
         return Stream.concat(others.stream(), Stream.of(one)).toList();
     }
 
-    /** Returns whether some processes have as many different values as others, and share no more. */
+    /**
+     * Returns whether {@code some} has at least as many distinct tag values as {@code others}, and no more duplicates.
+     */
     static boolean differsAsMuch(
             List<KafkaStreamsState> some, List<KafkaStreamsState> others, Collection<String> tags) {
         return tags.stream().mapToLong(tag -> different(some, tag)).sum()

@@ -1,7 +1,7 @@
 /**
- * How tasks are spread over processes: the algorithms behind {@code processor.assignment}. Not public.
+ * The task placement algorithms behind {@code processor.assignment}. Not public API.
  *
- * <p>Pure: everything is given, and the same question has the same answer. May use the public API.
+ * <p>They are deterministic and depend only on their arguments. May use the public API.
  */
 @NullMarked
 package io.streamwright.placement;
