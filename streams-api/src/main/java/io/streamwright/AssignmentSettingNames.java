@@ -1,53 +1,42 @@
 package io.streamwright;
 
-/**
- * Names of the settings of {@link StreamsConfig} that say which instance has which task. A program finds them there.
- */
+/** The names of the task assignment settings, inherited by {@link StreamsConfig}. */
 interface AssignmentSettingNames {
 
-    /**
-     * How the instances of an application share its tasks: a word of GroupProtocol (KIP-1071). Accepted, and does nothing
-     * yet. Text; default classic.
-     */
+    /** The {@link GroupProtocol} (KIP-1071). Accepted but has no effect. Default classic. */
     String GROUP_PROTOCOL_CONFIG = "group.protocol";
 
     /** Default of {@link #GROUP_PROTOCOL_CONFIG}. */
     String DEFAULT_GROUP_PROTOCOL = "classic";
 
     /**
-     * Says which process has which task (KIP-924): a class of {@link io.streamwright.processor.assignment.TaskAssignor}. On the embedded
-     * log, too, where it can only give everything to the one process. Name of a class; default
-     * {@link io.streamwright.processor.assignment.assignors.HighAvailabilityTaskAssignor}.
+     * The class name of the {@link io.streamwright.processor.assignment.TaskAssignor} (KIP-924), also used for the
+     * embedded log's single instance. Default {@link
+     * io.streamwright.processor.assignment.assignors.HighAvailabilityTaskAssignor}.
      */
     String TASK_ASSIGNOR_CLASS_CONFIG = "task.assignor.class";
 
     /**
-     * How many copies of a store other instances keep (KIP-441), which take its task over without restoring it. Without effect on the
-     * embedded log, where there is one instance. Number; default 0.
+     * The number of standby replicas, which can take over a task without a full restore (KIP-441). Ignored by the
+     * embedded log. Default 0.
      */
     String NUM_STANDBY_REPLICAS_CONFIG = "num.standby.replicas";
 
-    /**
-     * How many stores may be copied at a time to the instance to which their task is to move (KIP-441): warm-ups, over
-     * all instances. Number; default 2.
-     */
+    /** The maximum number of concurrent warm-up replicas across all instances (KIP-441). Default 2. */
     String MAX_WARMUP_REPLICAS_CONFIG = "max.warmup.replicas";
 
-    /**
-     * How far a copy may lie behind for its instance to take the task over (KIP-441).
-     * Records; default 10000.
-     */
+    /** The maximum lag at which a replica may take over the active task (KIP-441). Records; default 10000. */
     String ACCEPTABLE_RECOVERY_LAG_CONFIG = "acceptable.recovery.lag";
 
     /**
-     * After which time tasks are assigned anew if some are not where they are to be (KIP-441). It is done sooner when a copy that is
-     * waited for has caught up. Milliseconds; default 600000.
+     * The time until the next rebalance while tasks wait to move (KIP-441). A warm-up replica that catches up triggers
+     * it sooner. Milliseconds; default 600000.
      */
     String PROBING_REBALANCE_INTERVAL_MS_CONFIG = "probing.rebalance.interval.ms";
 
     /**
-     * Keys of the tags over whose values copies are spread (KIP-708), see {@link StreamsConfig#CLIENT_TAG_PREFIX}.
-     * List; default: empty.
+     * The client tag keys across whose values standbys are spread (KIP-708); see {@link
+     * StreamsConfig#CLIENT_TAG_PREFIX}. Default empty.
      */
     String RACK_AWARE_ASSIGNMENT_TAGS_CONFIG = "rack.aware.assignment.tags";
 
@@ -64,13 +53,13 @@ interface AssignmentSettingNames {
     /** What it costs to move a task (KIP-925). Number; default: the assignor's. */
     String RACK_AWARE_ASSIGNMENT_NON_OVERLAP_COST_CONFIG = "rack.aware.assignment.non_overlap_cost";
 
-    /** Racks do not count. */
+    /** Disables rack-aware assignment. */
     String RACK_AWARE_ASSIGNMENT_STRATEGY_NONE = "none";
 
-    /** As little as possible goes from rack to rack. */
+    /** Minimizes cross-rack traffic. */
     String RACK_AWARE_ASSIGNMENT_STRATEGY_MIN_TRAFFIC = "min_traffic";
 
-    /** As little as possible goes from rack to rack while the tasks of each sub-topology are spread. */
+    /** Minimizes cross-rack traffic while balancing the tasks of each sub-topology. */
     String RACK_AWARE_ASSIGNMENT_STRATEGY_BALANCE_SUBTOPOLOGY = "balance_subtopology";
 
     /** How many tags {@link #RACK_AWARE_ASSIGNMENT_TAGS_CONFIG} may name. */

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /** Where a source starts to read a partition for which the application has committed no offset. Immutable. */
 public class AutoOffsetReset {
 
-    /** The kinds of places to start from. */
+    /** The offset reset strategies. */
     public enum Strategy {
         /** There is none: a partition without a committed offset is an error. */
         NONE,
         /** The first record that the log still holds. */
         EARLIEST,
-        /** Behind the last record: only what is written from now on is read. */
+        /** The end of the partition, so only new records are read. */
         LATEST,
         /** The first record not older than a given age (KIP-1106). */
         BY_DURATION
@@ -40,7 +40,7 @@ public class AutoOffsetReset {
         return new AutoOffsetReset(Strategy.EARLIEST, null);
     }
 
-    /** Starts behind the last record. */
+    /** Starts at the end of the partition. */
     public static AutoOffsetReset latest() {
         return new AutoOffsetReset(Strategy.LATEST, null);
     }
@@ -71,7 +71,7 @@ public class AutoOffsetReset {
         };
     }
 
-    /** Returns the kind of place. */
+    /** Returns the reset strategy. */
     public Strategy strategy() {
         return strategy;
     }

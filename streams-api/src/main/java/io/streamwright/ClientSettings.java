@@ -8,14 +8,10 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigException;
 
-/**
- * Reads those settings of the log's clients that the engine itself follows. Immutable.
- *
- * @param settings all settings by name, as the program gave them
- */
+/** Reads the producer and consumer settings that the engine itself uses. */
 record ClientSettings(Map<String, Object> settings) {
 
-    /** Less than a producer's own default: what a task that died left open holds up the readers of its topics. */
+    /** Lower than the producer default, because a dead task's open transaction blocks read-committed consumers. */
     private static final int TRANSACTION_TIMEOUT_MS_DEFAULT = 10_000;
 
     int transactionTimeoutMs() {

@@ -4,14 +4,10 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * How an application is closed (KIP-1153).
- *
- * <p>Owner: the thread that closes.
- */
+/** Options for closing an application (KIP-1153). Not thread-safe. */
 public class CloseOptions {
 
-    /** What becomes of the place in the group; for subclasses. */
+    /** Whether the instance leaves its group on close. */
     protected GroupMembershipOperation operation = GroupMembershipOperation.DEFAULT;
 
     /** How long to wait; empty for as long as it takes; for subclasses. */
@@ -25,22 +21,22 @@ public class CloseOptions {
         this.timeout = closeOptions.timeout;
     }
 
-    /** What becomes of the instance's place in the group. */
+    /** Whether the instance leaves its group on close. */
     public enum GroupMembershipOperation {
-        /** What is usual for this kind of member: leaves. */
+        /** The default behavior, which is to leave the group. */
         DEFAULT,
         /** Leaves, so that others can take the tasks at once. */
         LEAVE_GROUP,
-        /** Keeps the place until the log has missed it for long enough. A log that runs in this process lets it go at once. */
+        /** Stays in the group until the session times out. The embedded log removes the member immediately. */
         REMAIN_IN_GROUP
     }
 
-    /** Closes with a bounded wait. */
+    /** Returns options with the given timeout. */
     public static CloseOptions timeout(Duration timeout) {
         return new CloseOptions().withTimeout(timeout);
     }
 
-    /** Closes and says what becomes of the place in the group. */
+    /** Returns options with the given membership operation. */
     public static CloseOptions groupMembershipOperation(GroupMembershipOperation operation) {
         return new CloseOptions().withGroupMembershipOperation(operation);
     }
@@ -56,11 +52,7 @@ public class CloseOptions {
         return this;
     }
 
-    /**
-     * Says what becomes of the place in the group.
-     *
-     * @return this
-     */
+    /** Sets whether the instance leaves its group. Returns this. */
     public CloseOptions withGroupMembershipOperation(GroupMembershipOperation newOperation) {
         this.operation = Objects.requireNonNull(newOperation, "operation cannot be null");
         return this;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 
-/** The settings about brokers, and about instances that share tasks. Immutable. */
+/** Defines the broker connection and task assignment settings. */
 final class ClusterSettings {
     private ClusterSettings() {}
 

@@ -8,7 +8,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads which stores operators get for which the program chooses none (KIP-954, KIP-1285). Thread-safe: holds nothing. */
+/** Resolves the default store type and format of DSL operators (KIP-954, KIP-1285). */
 final class DefaultStores {
     private static final ConfigDef SETTING = new ConfigDef()
             .define(
@@ -21,11 +21,9 @@ final class DefaultStores {
     private DefaultStores() {}
 
     /**
-     * Makes what the settings of the topology name, otherwise what those of the application name, and configures it with all settings.
+     * Returns the configured store suppliers, preferring the topology's settings to the application's.
      *
-     * @param topology null if the topology has no settings of its own
-     * @param config the settings of the application
-     * @throws ConfigException if it is no class that makes stores
+     * @throws ConfigException if the class does not implement {@link DslStoreSuppliers}
      */
     static DslStoreSuppliers in(@Nullable TopologyConfig topology, StreamsConfig config) {
         Optional<DslStoreSuppliers> ofTopology =

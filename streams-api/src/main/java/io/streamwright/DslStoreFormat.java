@@ -21,7 +21,7 @@ public enum DslStoreFormat {
     }
 
     /**
-     * Returns the format of a name, in letters of either case.
+     * Returns the format with the given name, ignoring case.
      *
      * @throws IllegalArgumentException if there is none of that name
      */

@@ -7,9 +7,7 @@ import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.errors.TransactionErrorHandler;
 import org.apache.kafka.common.IsolationLevel;
 
-/**
- * Names of the settings of {@link StreamsConfig} that say how a program is processed. A program finds them there.
- */
+/** The names of the processing settings, inherited by {@link StreamsConfig}. */
 interface EngineSettingNames {
 
     /**
@@ -29,16 +27,13 @@ interface EngineSettingNames {
      */
     String COMMIT_INTERVAL_MS_CONFIG = "commit.interval.ms";
 
-    /** Serde of keys where the program names none. Class; default: none. */
+    /** The default key serde class. Unset by default. */
     String DEFAULT_KEY_SERDE_CLASS_CONFIG = "default.key.serde";
 
-    /** Serde of values where the program names none. Class; default: none. */
+    /** The default value serde class. Unset by default. */
     String DEFAULT_VALUE_SERDE_CLASS_CONFIG = "default.value.serde";
 
-    /**
-     * Timestamp extractor of sources for which the program names none. Class; default
-     * {@link io.streamwright.processor.FailOnInvalidTimestamp}.
-     */
+    /** The default timestamp extractor class. Default {@link io.streamwright.processor.FailOnInvalidTimestamp}. */
     String DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_CONFIG = "default.timestamp.extractor";
 
     /**
@@ -54,16 +49,15 @@ interface EngineSettingNames {
     String POLL_MS_CONFIG = "poll.ms";
 
     /**
-     * Which rewritings of the program are allowed: {@link #NO_OPTIMIZATION}, {@link #OPTIMIZE}, or some of
-     * {@link #REUSE_KTABLE_SOURCE_TOPICS}, {@link #MERGE_REPARTITION_TOPICS} and {@link #SINGLE_STORE_SELF_JOIN}, with commas between
-     * them. Text; default none.
+     * The enabled optimizations: {@link #NO_OPTIMIZATION} (the default), {@link #OPTIMIZE}, or a comma-separated subset
+     * of {@link #REUSE_KTABLE_SOURCE_TOPICS}, {@link #MERGE_REPARTITION_TOPICS} and {@link #SINGLE_STORE_SELF_JOIN}.
      */
     String TOPOLOGY_OPTIMIZATION_CONFIG = "topology.optimization";
 
     /** How long a task may repeat failed calls without progress before it fails. Milliseconds; default 300000. */
     String TASK_TIMEOUT_MS_CONFIG = "task.timeout.ms";
 
-    /** How often a record counts; {@link #EXACTLY_ONCE_V2} is the only answer. Text; default exactly_once_v2. */
+    /** The processing guarantee. Only the default, {@link #EXACTLY_ONCE_V2}, is supported. */
     String PROCESSING_GUARANTEE_CONFIG = "processing.guarantee";
 
     /** Time between two log lines that sum up a worker's work; -1 for none. Milliseconds; default 120000. */
@@ -105,19 +99,22 @@ interface EngineSettingNames {
     /** Older name of {@link #PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG}, read where that is not set. */
     String DEFAULT_PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG = "default.production.exception.handler";
 
-    /** Topic to which the handlers of the house write records that fail. Name of a topic; default: none, nothing is written. */
+    /** The dead letter topic of the built-in exception handlers. By default no dead letters are written. */
     String ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG = "errors.dead.letter.queue.topic.name";
 
-    /** Where this instance takes requests of others; nothing here listens. {@code host:port}; default: empty, nowhere. */
+    /**
+     * The {@code host:port} advertised to other instances for queries. Streamwright does not listen on it. Default
+     * empty.
+     */
     String APPLICATION_SERVER_CONFIG = "application.server";
 
-    /** What queries may see: words of {@link IsolationLevel}. They see committed data only, with either. */
+    /** The default {@link IsolationLevel} of interactive queries. They see only committed data at either level. */
     String DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG = "default.interactive.query.isolation.level";
 
     /** Default of {@link #DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG}. */
     String DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_DEFAULT = "READ_UNCOMMITTED";
 
-    /** Who is told of all metrics: names of classes. List; default JMX. */
+    /** The list of metrics reporter classes. Defaults to the JMX reporter. */
     String METRIC_REPORTER_CLASSES_CONFIG = "metric.reporters";
 
     /** Which sensors record: INFO, DEBUG or TRACE. Text; default INFO. */
@@ -129,16 +126,16 @@ interface EngineSettingNames {
     /** How long a sample is. Milliseconds; default 30 000. */
     String METRICS_SAMPLE_WINDOW_MS_CONFIG = "metrics.sample.window.ms";
 
-    /** Every record counts once, whatever fails. */
+    /** Exactly-once processing: each record affects the results once, despite failures. */
     String EXACTLY_ONCE_V2 = "exactly_once_v2";
 
-    /** Refused, and named here so that programs that mention it compile: exactly-once keeps all that it keeps. */
+    /** Rejected as a value, since exactly-once subsumes it. Exists for source compatibility. */
     String AT_LEAST_ONCE = "at_least_once";
 
-    /** Allows no rewriting. */
+    /** Disables topology optimizations. */
     String NO_OPTIMIZATION = "none";
 
-    /** Allows all rewritings. */
+    /** Enables all topology optimizations. */
     String OPTIMIZE = "all";
 
     /** Lets a table's source topic serve as its changelog. */
@@ -166,13 +163,12 @@ interface EngineSettingNames {
     String DEPLOYMENT_ACCEPTED_CHANGES_CONFIG = "deployment.accepted.changes";
 
     /**
-     * Sees the supplier of every processor, and may put another one in its place (KIP-1112): a class of {@link
-     * io.streamwright.processor.api.ProcessorWrapper}. It is asked for topologies that have a {@link TopologyConfig}. Class; default:
-     * none.
+     * The {@link io.streamwright.processor.api.ProcessorWrapper} class applied to every processor supplier (KIP-1112).
+     * Used only for topologies with a {@link TopologyConfig}. Unset by default.
      */
     String PROCESSOR_WRAPPER_CLASS_CONFIG = "processor.wrapper.class";
 
-    /** Which names metrics have; {@link #METRICS_LATEST} is the only answer. Text; default latest. */
+    /** The version of the built-in metrics. Only the default, {@link #METRICS_LATEST}, is supported. */
     String BUILT_IN_METRICS_VERSION_CONFIG = "built.in.metrics.version";
 
     /** The names of metrics as they are now. */

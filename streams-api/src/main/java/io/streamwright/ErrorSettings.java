@@ -17,11 +17,11 @@ import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.errors.TransactionErrorHandler;
 import java.util.List;
 
-/** The settings that say what is done about errors. Immutable. */
+/** Defines the error handling settings. */
 final class ErrorSettings {
     private ErrorSettings() {}
 
-    /** Of Kafka Streams until 5.0. */
+    /** A setting that Kafka Streams has until 5.0. */
     static final String PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED = "processing.exception.handler.global.enabled";
 
     static final List<Setting> SETTINGS = List.of(

@@ -10,13 +10,12 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * What an application's settings say to clients of Apache Kafka: those that a client knows by their plain names, over them those with the
- * client's prefix, the more special prefix last; and over all of them what exactly-once processing rests on.
+ * Derives Kafka client configurations from the application's settings. In increasing precedence: unprefixed settings,
+ * prefixed settings (most specific last), and the values that exactly-once processing requires. Each client method
+ * returns a new map.
  *
- * <p>Immutable; the maps that it returns belong to who asks.
- *
- * @param address the brokers
- * @param config all settings by name
+ * @param address the bootstrap servers
+ * @param config the application's settings
  */
 public record KafkaClientSettings(String address, Map<String, ?> config) {
 
@@ -29,7 +28,7 @@ public record KafkaClientSettings(String address, Map<String, ?> config) {
     public Map<String, Object> admin(String clientId) {
         Map<String, Object> settings = of(AdminClientConfig.configNames(), clientId, StreamsConfig.ADMIN_CLIENT_PREFIX);
         settings.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, address);
-        // An admin client of its own accord does not, unlike the others.
+        // Unlike the other clients, the admin client does not push metrics by default.
         settings.putIfAbsent(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, true);
         return settings;
     }
@@ -59,7 +58,7 @@ public record KafkaClientSettings(String address, Map<String, ?> config) {
         Map<String, Object> settings = consumer(clientId, specialPrefix);
         settings.remove(ConsumerConfig.GROUP_ID_CONFIG);
         settings.remove(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG);
-        settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none"); // whoever tells it what to read says from where
+        settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none"); // the caller seeks explicitly
         return settings;
     }
 

@@ -5,39 +5,29 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Who has a key of a store (KIP-535).
- *
- * <p>Immutable.
- */
+/** The partition and hosts that hold a key of a store (KIP-535). Immutable. */
 public class KeyQueryMetadata {
 
-    /** It is not known who has the key: ask again when the application's tasks are assigned. */
+    /** Indicates that the key's location is unknown. Retry once tasks are assigned. */
     public static final KeyQueryMetadata NOT_AVAILABLE = new KeyQueryMetadata(HostInfo.unavailable(), Set.of(), -1);
 
     private final HostInfo activeHost;
     private final Set<HostInfo> standbyHosts;
     private final int partition;
 
-    /**
-     * Says who has a key.
-     *
-     * @param activeHost who processes it
-     * @param standbyHosts who keeps copies
-     * @param partition of the store
-     */
+    /** Creates the metadata for a key in the given store partition. */
     public KeyQueryMetadata(HostInfo activeHost, Set<HostInfo> standbyHosts, int partition) {
         this.activeHost = activeHost;
         this.standbyHosts = Set.copyOf(standbyHosts);
         this.partition = partition;
     }
 
-    /** Returns who processes the key. */
+    /** Returns the host of the active task. */
     public HostInfo activeHost() {
         return activeHost;
     }
 
-    /** Returns who keeps copies; empty if nobody does. */
+    /** Returns the hosts of the standby replicas, if any. */
     public Set<HostInfo> standbyHosts() {
         return standbyHosts;
     }

@@ -4,28 +4,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a partition of a store is behind its changelog (KIP-535). A store at work is not behind at all: what it wrote last stands
- * there.
- *
- * <p>Immutable.
+ * The lag of a store partition behind its changelog (KIP-535). The store of a running active task has no lag.
+ * Immutable.
  */
 public class LagInfo {
 
     private final long currentOffsetPosition;
     private final long endOffsetPosition;
 
-    /**
-     * For the engine.
-     *
-     * @param currentOffsetPosition next offset of the changelog that the store misses
-     * @param endOffsetPosition end of the changelog
-     */
+    /** Creates an instance from the next changelog offset to restore and the end offset. For use by the engine. */
     public LagInfo(long currentOffsetPosition, long endOffsetPosition) {
         this.currentOffsetPosition = currentOffsetPosition;
         this.endOffsetPosition = endOffsetPosition;
     }
 
-    /** Returns the next offset of the changelog that the store misses. */
+    /** Returns the next changelog offset to restore. */
     public long currentOffsetPosition() {
         return currentOffsetPosition;
     }

@@ -24,7 +24,7 @@ record LogAddress(String text) {
     static final String ALLOWED = EMBEDDED + "PATH for a log in a directory of this machine, " + MEMORY
             + "NAME for one that ends with the process, or host:port for Apache Kafka, several with commas between them";
 
-    /** Joins what the configuration splits at commas, which a path may have. */
+    /** Rejoins a value that the config parser split at commas, since a path may contain them. */
     static LogAddress of(List<?> parts) {
         return new LogAddress(
                 String.join(",", parts.stream().map(String::valueOf).toList()));

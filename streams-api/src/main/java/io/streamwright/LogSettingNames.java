@@ -1,8 +1,6 @@
 package io.streamwright;
 
-/**
- * Names of the settings of {@link StreamsConfig} about the log. A program finds them there.
- */
+/** The names of the log and client settings, inherited by {@link StreamsConfig}. */
 interface LogSettingNames {
 
     /**
@@ -13,7 +11,7 @@ interface LogSettingNames {
      */
     String BOOTSTRAP_SERVERS_CONFIG = "bootstrap.servers";
 
-    /** Starts the names of threads and metrics. Text; default: the application's id. */
+    /** The prefix of thread and metric names. Defaults to the application id. */
     String CLIENT_ID_CONFIG = "client.id";
 
     /** Replicas of internal topics; -1 takes the log's default. Number; default -1. */
@@ -22,7 +20,7 @@ interface LogSettingNames {
     /** How long to wait before a failed call is repeated. Milliseconds; default 100. */
     String RETRY_BACKOFF_MS_CONFIG = "retry.backoff.ms";
 
-    /** How long to wait for the answer to one call. Milliseconds; default 40000. */
+    /** How long to wait for the response to a request. Milliseconds; default 40000. */
     String REQUEST_TIMEOUT_MS_CONFIG = "request.timeout.ms";
 
     /**
@@ -31,10 +29,10 @@ interface LogSettingNames {
      */
     String EMBEDDED_FLUSH_CONFIG = "embedded.flush";
 
-    /** Whether the embedded log makes topics that a program names and nobody created. Boolean; default true. */
+    /** Whether the embedded log creates missing topics that the topology uses. Default true. */
     String EMBEDDED_AUTO_CREATE_TOPICS_CONFIG = "embedded.auto.create.topics";
 
-    /** Partitions of topics that are made because nobody created them. Number; default 1. */
+    /** The partition count of automatically created topics. Default 1. */
     String EMBEDDED_DEFAULT_PARTITIONS_CONFIG = "embedded.default.partitions";
 
     /** A commit is on the disk before it is acknowledged. */
@@ -46,70 +44,45 @@ interface LogSettingNames {
     /** How often the records of repartition topics that nobody needs any more are deleted. Milliseconds; default 30000. */
     String REPARTITION_PURGE_INTERVAL_MS_CONFIG = "repartition.purge.interval.ms";
 
-    /**
-     * How an instance talks to brokers. Acts where Apache Kafka is the log; the embedded log has no use for it. Text;
-     * default PLAINTEXT.
-     */
+    /** The security protocol of broker connections. Ignored by the embedded log. Default PLAINTEXT. */
     String SECURITY_PROTOCOL_CONFIG = "security.protocol";
 
-    /**
-     * When connections that are not used are closed. Acts where Apache Kafka is the log; the embedded log has no use for it.
-     * Milliseconds; default 540000.
-     */
+    /** The idle time after which a connection is closed. Ignored by the embedded log. Milliseconds; default 540000. */
     String CONNECTIONS_MAX_IDLE_MS_CONFIG = "connections.max.idle.ms";
 
-    /**
-     * When what is known about brokers and topics is read anew, at the latest. Acts where Apache Kafka is the log; the
-     * embedded log has no use for it. Milliseconds; default 300000.
-     */
+    /** The maximum time between metadata refreshes. Ignored by the embedded log. Milliseconds; default 300000. */
     String METADATA_MAX_AGE_CONFIG = "metadata.max.age.ms";
 
-    /**
-     * How long to wait before a broker is called again. Acts where Apache Kafka is the log; the embedded log has no use for
-     * it. Milliseconds; default 50.
-     */
+    /** The initial backoff before reconnecting to a broker. Ignored by the embedded log. Milliseconds; default 50. */
     String RECONNECT_BACKOFF_MS_CONFIG = "reconnect.backoff.ms";
 
-    /**
-     * To what {@link #RECONNECT_BACKOFF_MS_CONFIG} grows while a broker stays away. Acts where Apache Kafka is the log; the
-     * embedded log has no use for it. Milliseconds; default 1000.
-     */
+    /** The maximum backoff before reconnecting to a broker. Ignored by the embedded log. Milliseconds; default 1000. */
     String RECONNECT_BACKOFF_MAX_MS_CONFIG = "reconnect.backoff.max.ms";
 
-    /**
-     * Size of the buffer with which sockets receive; -1 takes the operating system's. Acts where Apache Kafka is the log;
-     * the embedded log has no use for it. Bytes; default 32768.
-     */
+    /** The socket receive buffer size; -1 for the OS default. Ignored by the embedded log. Bytes; default 32768. */
     String RECEIVE_BUFFER_CONFIG = "receive.buffer.bytes";
 
-    /**
-     * Size of the buffer with which sockets send; -1 takes the operating system's. Acts where Apache Kafka is the log; the
-     * embedded log has no use for it. Bytes; default 131072.
-     */
+    /** The socket send buffer size; -1 for the OS default. Ignored by the embedded log. Bytes; default 131072. */
     String SEND_BUFFER_CONFIG = "send.buffer.bytes";
 
     /**
-     * Whether clients tell brokers their metrics where they are asked for them (KIP-1076). Acts where Apache Kafka is the
-     * log; the embedded log has no use for it. Boolean; default true.
+     * Whether clients push metrics to brokers that request them (KIP-1076). Ignored by the embedded log. Default true.
      */
     String ENABLE_METRICS_PUSH_CONFIG = "enable.metrics.push";
 
-    /**
-     * Whether brokers are told what the program is made of where they ask for it (KIP-1331). Accepted, and does nothing
-     * yet. Boolean; default true.
-     */
+    /** Whether to push the topology description to brokers (KIP-1331). Accepted but has no effect. Default true. */
     String TOPOLOGY_DESCRIPTION_PUSH_ENABLED_CONFIG = "topology.description.push.enabled";
 
     /** Passes a setting to all consumers. */
     String CONSUMER_PREFIX = "consumer.";
 
-    /** Passes a setting to the consumers of input topics, before {@link #CONSUMER_PREFIX}. */
+    /** The prefix of input consumer settings; overrides {@link #CONSUMER_PREFIX}. */
     String MAIN_CONSUMER_PREFIX = "main.consumer.";
 
-    /** Passes a setting to the consumers that restore stores, before {@link #CONSUMER_PREFIX}. */
+    /** The prefix of restore consumer settings; overrides {@link #CONSUMER_PREFIX}. */
     String RESTORE_CONSUMER_PREFIX = "restore.consumer.";
 
-    /** Passes a setting to the consumers of global tables and stores, before {@link #CONSUMER_PREFIX}. */
+    /** The prefix of global consumer settings; overrides {@link #CONSUMER_PREFIX}. */
     String GLOBAL_CONSUMER_PREFIX = "global.consumer.";
 
     /** Passes a setting to producers. */

@@ -14,7 +14,7 @@ import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.metrics.Sensor.RecordingLevel;
 
-/** The settings that say how the application is measured. Immutable. */
+/** Defines the metrics settings. */
 final class MetricSettings {
     private MetricSettings() {}
 

@@ -13,7 +13,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** The settings about queries. Immutable. */
+/** Defines the interactive query settings. */
 final class QuerySettings {
     private static final String LEVELS =
             Arrays.stream(IsolationLevel.values()).map(IsolationLevel::name).collect(Collectors.joining(", "));

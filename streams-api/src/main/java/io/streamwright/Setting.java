@@ -47,13 +47,12 @@ record Setting(
         }
     }
 
-    /** Returns a setting that is a time, with what it is when it is left out. */
+    /** Defines a setting in milliseconds. */
     static Setting ms(String name, long defaultMs, long lowest, ConfigDef.Importance importance, String documentation) {
         Rule rule = Rule.atLeast(lowest, "milliseconds");
         return new Setting(name, ConfigDef.Type.LONG, Presence.defaultsTo(defaultMs), importance, rule, documentation);
     }
 
-    /** Returns a setting that is true or false, with what it is when it is left out. */
     static Setting flag(String name, boolean defaultValue, ConfigDef.Importance importance, String documentation) {
         return new Setting(
                 name,
@@ -76,10 +75,9 @@ record Setting(
     }
 
     /**
-     * Refuses a missing or wrong value.
+     * Validates this setting's value in the given configuration.
      *
-     * @param settings all settings by name, as the program gave them
-     * @throws ConfigException says what the value is, what is wrong with it, what is allowed and what to do
+     * @throws ConfigException if it is missing or invalid
      */
     void check(Map<?, ?> settings) {
         Object given = settings.get(name);
@@ -92,7 +90,7 @@ record Setting(
         }
     }
 
-    /** Returns whether a value is none that a class could be read from. */
+    /** Returns whether the value is an instance rather than a class or class name. */
     static boolean isObject(@Nullable Object value) {
         return value != null && !(value instanceof Class<?>) && !(value instanceof String);
     }

@@ -7,10 +7,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads settings, and takes an object where a class is expected and the setting's rule allows it. Owner: the thread that makes it;
- * shared when it has all its settings.
- *
- * <p>Kafka's own definition knows classes only: an object, as a lambda is, has no class that another could be made of.
+ * A {@link ConfigDef} that also accepts an instance, such as a lambda, for a class setting whose rule allows it. Safe
+ * to share once all settings are defined.
  */
 final class SettingsDefinition extends ConfigDef {
 

@@ -5,11 +5,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which store a program wants to look into, see {@code StreamsApp.store} (KIP-562).
+ * Selects the store to query with {@code StreamsApp.store} (KIP-562). Immutable.
  *
- * <p>Immutable.
- *
- * @param <T> how the store is seen
+ * @param <T> the store's query interface
  */
 public class StoreQueryParameters<T> {
 
@@ -18,7 +16,7 @@ public class StoreQueryParameters<T> {
     private final @Nullable Integer partition;
     private final boolean staleStores;
 
-    /** For subclasses; programs begin with {@link #fromNameAndType}. */
+    /** For subclasses; applications use {@link #fromNameAndType}. */
     protected StoreQueryParameters(
             String storeName,
             QueryableStoreType<T> queryableStoreType,
@@ -50,7 +48,7 @@ public class StoreQueryParameters<T> {
         return new StoreQueryParameters<>(storeName, queryableStoreType, newPartition, staleStores);
     }
 
-    /** Asks for stores also while they are being restored, and for copies of others' (standbys): they show what they have so far. */
+    /** Returns a copy that also queries restoring and standby stores, whose data may be stale. */
     public StoreQueryParameters<T> enableStaleStores() {
         return new StoreQueryParameters<>(storeName, queryableStoreType, partition, true);
     }
@@ -70,7 +68,7 @@ public class StoreQueryParameters<T> {
         return partition;
     }
 
-    /** Returns whether stores may answer that are being restored. */
+    /** Returns whether restoring and standby stores may be queried. */
     public boolean staleStoresEnabled() {
         return staleStores;
     }

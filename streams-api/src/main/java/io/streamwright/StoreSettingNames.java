@@ -1,8 +1,6 @@
 package io.streamwright;
 
-/**
- * Names of the settings of {@link StreamsConfig} about state. A program finds them there.
- */
+/** The names of the state store settings, inherited by {@link StreamsConfig}. */
 interface StoreSettingNames {
 
     /** Where stores are kept, in a directory for each application. Path; default: see {@link StreamsConfig#stateDirectory()}. */
@@ -39,9 +37,9 @@ interface StoreSettingNames {
     String STATE_CLEANUP_DELAY_MS_CONFIG = "state.cleanup.delay.ms";
 
     /**
-     * When an application starts, it deletes the state of tasks that nothing has touched for this time (KIP-1259); {@link
-     * StreamsConfig#STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED} deletes none. For applications that may rest longer than their changelogs
-     * know of deleted rows ({@code delete.retention.ms}). Milliseconds; default -1.
+     * The idle age at which a task's state is deleted at startup (KIP-1259). Useful if an application may be stopped
+     * for longer than its changelogs retain tombstones ({@code delete.retention.ms}). Milliseconds; default -1,
+     * disabled.
      */
     String STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG = "state.cleanup.dir.max.age.ms";
 
@@ -63,15 +61,12 @@ interface StoreSettingNames {
      */
     String ROCKSDB_CONFIG_SETTER_CLASS_CONFIG = "rocksdb.config.setter";
 
-    /**
-     * Makes the stores of DSL operators for which the program names no supplier (KIP-954): a class of {@link
-     * io.streamwright.state.DslStoreSuppliers}. Class; default: those of stores on disk.
-     */
+    /** The default {@link io.streamwright.state.DslStoreSuppliers} class (KIP-954). Defaults to persistent stores. */
     String DSL_STORE_SUPPLIERS_CLASS_CONFIG = "dsl.store.suppliers.class";
 
     /**
-     * What stores of DSL operators keep for which the program names no supplier (KIP-1285): {@link #DSL_STORE_FORMAT_DEFAULT} or {@link
-     * #DSL_STORE_FORMAT_HEADERS}, in letters of either case. Text; default DEFAULT.
+     * The format of DSL stores without an explicit supplier (KIP-1285): {@link #DSL_STORE_FORMAT_DEFAULT} (the default)
+     * or {@link #DSL_STORE_FORMAT_HEADERS}, ignoring case.
      */
     String DSL_STORE_FORMAT_CONFIG = "dsl.store.format";
 

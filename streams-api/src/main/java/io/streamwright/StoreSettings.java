@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** The settings about state: where it is, what it is made of, how long it stays. Immutable. */
+/** Defines the state store settings. */
 final class StoreSettings {
     private StoreSettings() {}
 

@@ -23,7 +23,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a program in the DSL begins.
+ * Builds a topology with the Streams DSL.
  *
  * <pre>{@code
  * StreamsBuilder builder = new StreamsBuilder();
@@ -36,34 +36,28 @@ import org.jspecify.annotations.Nullable;
  * Topology topology = builder.build();
  * }</pre>
  *
- * <p>{@code null} as an argument is a {@link NullPointerException}; contradictions that show only in the whole program are a
- * {@link TopologyException} of {@link #build}.
+ * <p>Null arguments cause a {@link NullPointerException}. {@link #build} reports conflicts between parts of the
+ * topology with a {@link TopologyException}.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  */
 public class StreamsBuilder {
     private final Program program = new Program();
     private final @Nullable TopologyConfig config;
 
-    /** Starts an empty program. */
+    /** Creates an empty builder. */
     public StreamsBuilder() {
         this.config = null;
     }
 
-    /**
-     * Starts an empty program with settings of its own (KIP-591).
-     *
-     * @param topologyConfigs what counts for this program, also when it runs
-     */
+    /** Creates an empty builder with topology-level settings, which also apply at run time (KIP-591). */
     public StreamsBuilder(TopologyConfig topologyConfigs) {
         this.config = requireNonNull(topologyConfigs, "topology configs");
     }
 
     /**
-     * Makes the topology to which the program is added when it is built, if the program has settings of its own.
-     *
-     * @param topologyConfigs those settings
-     * @return a topology without nodes; a new one at each call
+     * Returns a new, empty topology for {@link #build} to fill. Called only if the builder has a {@link
+     * TopologyConfig}.
      */
     protected Topology newTopology(TopologyConfig topologyConfigs) {
         return new Topology(topologyConfigs);
@@ -153,31 +147,30 @@ public class StreamsBuilder {
         return table(topic, Consumed.with(null, null), materialized);
     }
 
-    /** Reads a whole topic into a table of every instance, as configured. */
+    /** Reads a topic as a global table. */
     public <K extends @Nullable Object, V extends @Nullable Object> GlobalKTable<K, V> globalTable(String topic) {
         return globalTable(topic, Consumed.with(null, null));
     }
 
-    /** Reads a whole topic into a table of every instance. */
+    /** Reads a topic as a global table. */
     public <K extends @Nullable Object, V extends @Nullable Object> GlobalKTable<K, V> globalTable(
             String topic, Consumed<K, V> consumed) {
         return globalTable(topic, consumed, Materialized.with(null, null));
     }
 
-    /** Reads a whole topic into a table of every instance, with the serdes of its store. */
+    /** Reads a topic as a global table, with the serdes of its store. */
     public <K extends @Nullable Object, V extends @Nullable Object> GlobalKTable<K, V> globalTable(
             String topic, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         return globalTable(topic, Consumed.with(null, null), materialized);
     }
 
     /**
-     * Reads a whole topic into a table of every instance: a record without a value deletes its key, one without a key is dropped. The
-     * table always has a store, which no changelog is written for, as the topic is one.
+     * Reads a topic as a global table. A null value deletes its key, and records with a null key are dropped. The table
+     * is always materialized, with the topic as its changelog.
      *
-     * @param topic the topic, which nothing else in the program may read; best compacted
-     * @param consumed how it is read, always from its start; the offset reset is left aside
-     * @param materialized how the table is kept; its serdes count where {@code consumed} leaves them open
-     * @return the table
+     * @param topic preferably compacted; no other source may read it
+     * @param consumed its offset reset policy is ignored, as the topic is read from the beginning
+     * @param materialized configures the store; its serdes apply if {@code consumed} has none
      */
     public <K extends @Nullable Object, V extends @Nullable Object> GlobalKTable<K, V> globalTable(
             String topic, Consumed<K, V> consumed, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
@@ -188,13 +181,12 @@ public class StreamsBuilder {
     }
 
     /**
-     * Adds a store of every instance that holds what a processor makes of a whole topic. See {@link Topology#addGlobalStore}.
+     * Adds a global store and returns this builder. See {@link Topology#addGlobalStore}.
      *
-     * @param storeBuilder makes the store; logging is switched off, as the topic is the store's changelog
-     * @param topic the topic, which nothing else in the program may read
-     * @param consumed how it is read, always from its start; the offset reset is left aside
-     * @param stateUpdateSupplier returns a new processor at each call, which writes the store; it also runs when the store is restored
-     * @return this
+     * @param storeBuilder its logging is disabled, as the topic is the changelog
+     * @param topic no other source may read it
+     * @param consumed its offset reset policy is ignored, as the topic is read from the beginning
+     * @param stateUpdateSupplier returns a new processor on each call, which updates the store, also during restore
      */
     public <KIn extends @Nullable Object, VIn extends @Nullable Object> StreamsBuilder addGlobalStore(
             StoreBuilder<?> storeBuilder,
@@ -221,10 +213,9 @@ public class StreamsBuilder {
     }
 
     /**
-     * Returns the topology of the program as it is now, without optimizations.
+     * Builds the topology defined so far, without optimizations.
      *
-     * @throws TopologyException if names, topics or stores of the program contradict each other, or if its settings demand names
-     *     that it did not give
+     * @throws TopologyException if names, topics or stores conflict, or required explicit names are missing
      */
     public Topology build() {
         return build(Set.of());
@@ -239,10 +230,10 @@ public class StreamsBuilder {
     }
 
     /**
-     * Returns the topology of the program as it is now.
+     * Builds the topology defined so far.
      *
-     * @param props the application's settings, of which {@code topology.optimization} counts here; null for none
-     * @throws TopologyException if names, topics or stores of the program contradict each other
+     * @param props supplies {@code topology.optimization}; may be null
+     * @throws TopologyException if names, topics or stores conflict
      * @throws ConfigException if the setting has an impossible value
      */
     public Topology build(@Nullable Properties props) {

@@ -28,13 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings of an application, checked.
+ * The validated configuration of an application. Immutable.
  *
- * <p>A wrong value is refused when the configuration is made, with what is allowed and what to do. A setting that has no effect,
- * such as a misspelt one, is named in a warning. Settings of the program's own are kept for
- * {@code ProcessingContext.appConfigs()}.
- *
- * <p>Immutable.
+ * <p>The constructor rejects invalid values and warns about settings without effect, such as misspelled ones. Custom
+ * settings are available through {@code ProcessingContext.appConfigs()}.
  */
 public class StreamsConfig extends AbstractConfig
         implements EngineSettingNames, StoreSettingNames, TimeSettingNames, LogSettingNames, AssignmentSettingNames {
@@ -67,7 +64,7 @@ public class StreamsConfig extends AbstractConfig
         new UnknownSettings(StreamsConfigDef.names()).describe(originals()).ifPresent(log::warn);
     }
 
-    /** Replaces settings of an application: what it keeps is not warned of a second time, and its objects are not configured again. */
+    /** Applies overrides without repeating warnings or reconfiguring the retained instances. */
     StreamsConfig(StreamsConfig application, Map<String, ?> merged, Set<String> replaced) {
         this(StreamsConfigDef.checked(merged), false, application.objectsBut(replaced));
     }
@@ -93,7 +90,7 @@ public class StreamsConfig extends AbstractConfig
         return objects;
     }
 
-    /** Objects are configured once; of a class the getters configure what they make. */
+    /** Configures values given as instances. Values given as classes are configured by their getters. */
     private void configureObjects(Set<?> configured) {
         values().values().forEach(value -> {
             if (value instanceof Configurable object && !configured.contains(object)) {
@@ -154,10 +151,9 @@ public class StreamsConfig extends AbstractConfig
     }
 
     /**
-     * Reads a value of {@link #TOPOLOGY_OPTIMIZATION_CONFIG}.
+     * Parses a value of {@link #TOPOLOGY_OPTIMIZATION_CONFIG} into the names of the enabled optimizations.
      *
-     * @return the names of the rewritings that it allows
-     * @throws ConfigException if it has a word that is none of the allowed ones
+     * @throws ConfigException if the value is invalid
      */
     public static Set<String> verifyTopologyOptimizationConfigs(String config) {
         String problem = Optimizations.problem(config);
@@ -219,41 +215,37 @@ public class StreamsConfig extends AbstractConfig
         return getLong(nameInUse(STATESTORE_CACHE_MAX_BYTES_CONFIG, StoreSettings.CACHE_MAX_BYTES_BUFFERING));
     }
 
-    /** Returns where sources start to read, for which the program says nothing: at the earliest record, unless set otherwise. */
+    /** Returns the default offset reset policy, which is earliest unless configured. */
     public AutoOffsetReset defaultOffsetReset() {
         return defaultOffsetReset;
     }
 
-    /** Returns the names of the rewritings that are allowed. */
+    /** Returns the names of the enabled topology optimizations. */
     public Set<String> topologyOptimizations() {
         return Optimizations.read(getString(TOPOLOGY_OPTIMIZATION_CONFIG));
     }
 
-    /** Returns what queries may see that do not say it themselves. */
+    /** Returns the default isolation level of interactive queries. */
     public IsolationLevel defaultInteractiveQueryIsolationLevel() {
         return QuerySettings.isolationLevel(getString(DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG));
     }
 
-    /**
-     * Returns the settings of an admin client of Apache Kafka, as the application's own has them: for a client of the program's that is to
-     * connect to the same brokers in the same way.
-     */
+    /** Returns the configuration for an admin client that connects like the application's own. */
     public Map<String, Object> getAdminConfigs(String clientId) {
         return ofKafkaClients().admin(clientId);
     }
 
     /**
-     * Returns the settings of a producer of bytes for Apache Kafka, as those of tasks have them; without a transactional id, as each of
-     * these has one owner.
+     * Returns the configuration of the tasks' byte-array producers, without a transactional id, which cannot be shared.
      */
     public Map<String, Object> getProducerConfigs(String clientId) {
         return ofKafkaClients().producer(clientId);
     }
 
     /**
-     * Returns the settings of a consumer of bytes for Apache Kafka, as those of input topics have them, in a group of the program's.
+     * Returns the configuration of a byte-array input consumer in the given group.
      *
-     * @param threadIdx makes a {@code group.instance.id}, if there is one, that of this consumer alone
+     * @param threadIdx appended to {@code group.instance.id}, if set, to make it unique
      */
     public Map<String, Object> getMainConsumerConfigs(String groupId, String clientId, int threadIdx) {
         Map<String, Object> settings = ofKafkaClients().consumer(clientId, MAIN_CONSUMER_PREFIX);
@@ -262,12 +254,12 @@ public class StreamsConfig extends AbstractConfig
         return settings;
     }
 
-    /** Returns the settings of a consumer of bytes for Apache Kafka without a group, as those that restore stores have them. */
+    /** Returns the configuration of a byte-array restore consumer, which has no group. */
     public Map<String, Object> getRestoreConsumerConfigs(String clientId) {
         return ofKafkaClients().loneConsumer(clientId, RESTORE_CONSUMER_PREFIX);
     }
 
-    /** Returns the settings of a consumer of bytes for Apache Kafka without a group, as those of global tables have them. */
+    /** Returns the configuration of a byte-array global consumer, which has no group. */
     public Map<String, Object> getGlobalConsumerConfigs(String clientId) {
         return ofKafkaClients().loneConsumer(clientId, GLOBAL_CONSUMER_PREFIX);
     }
@@ -283,46 +275,37 @@ public class StreamsConfig extends AbstractConfig
         return settings;
     }
 
-    /**
-     * Makes a serde for keys where the program names none, configured with all settings.
-     *
-     * @return a new one at each call; null if none is configured
-     */
+    /** Returns a new, configured instance of the default key serde, or null if none is set. */
     public @Nullable Serde<?> defaultKeySerde() {
         return serde(DEFAULT_KEY_SERDE_CLASS_CONFIG, true);
     }
 
-    /**
-     * Makes a serde for values where the program names none, configured with all settings.
-     *
-     * @return a new one at each call; null if none is configured
-     */
+    /** Returns a new, configured instance of the default value serde, or null if none is set. */
     public @Nullable Serde<?> defaultValueSerde() {
         return serde(DEFAULT_VALUE_SERDE_CLASS_CONFIG, false);
     }
 
-    /** Makes a timestamp extractor for sources for which the program names none: a new one at each call. */
+    /** Returns a new instance of the default timestamp extractor. */
     public TimestampExtractor defaultTimestampExtractor() {
         return getConfiguredInstance(DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_CONFIG, TimestampExtractor.class);
     }
 
-    /**
-     * Returns what decides about errors of transactions, configured with all settings.
-     *
-     * @return a new one at each call if a class is configured; otherwise the object that is, which was configured with this
-     */
+    /** Returns the configured transaction error handler. If it was set as a class, each call creates a new instance. */
     public TransactionErrorHandler transactionErrorHandler() {
         return made(TRANSACTION_ERROR_HANDLER_CONFIG, TransactionErrorHandler.class);
     }
 
-    /** Returns what says which category an error of a transaction falls into; new or not as {@link #transactionErrorHandler()}. */
+    /** Returns the configured error classifier. If it was set as a class, each call creates a new instance. */
     public ErrorClassifier errorClassifier() {
         return get(TRANSACTION_ERROR_CLASSIFIER_CONFIG) == null
                 ? ErrorClassifier.standard()
                 : made(TRANSACTION_ERROR_CLASSIFIER_CONFIG, ErrorClassifier.class);
     }
 
-    /** Returns what decides about records that cannot be deserialized; new or not as {@link #transactionErrorHandler()}. */
+    /**
+     * Returns the configured deserialization exception handler. If it was set as a class, each call creates a new
+     * instance.
+     */
     public DeserializationExceptionHandler deserializationExceptionHandler() {
         return made(
                 nameInUse(
@@ -331,14 +314,15 @@ public class StreamsConfig extends AbstractConfig
                 DeserializationExceptionHandler.class);
     }
 
-    /** Returns what decides when a processor throws; new or not as {@link #transactionErrorHandler()}. */
+    /**
+     * Returns the configured processing exception handler. If it was set as a class, each call creates a new instance.
+     */
     public ProcessingExceptionHandler processingExceptionHandler() {
         return made(PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG, ProcessingExceptionHandler.class);
     }
 
     /**
-     * Returns what decides about records that cannot be serialized or that the log refuses; new or not as
-     * {@link #transactionErrorHandler()}.
+     * Returns the configured production exception handler. If it was set as a class, each call creates a new instance.
      */
     public ProductionExceptionHandler productionExceptionHandler() {
         return made(
@@ -346,7 +330,7 @@ public class StreamsConfig extends AbstractConfig
                 ProductionExceptionHandler.class);
     }
 
-    /** Returns the topic to which the handlers of the house write records that fail; null if none is configured. */
+    /** Returns the dead letter topic of the built-in handlers, or null if none is set. */
     public @Nullable String deadLetterQueueTopic() {
         return getString(ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG);
     }

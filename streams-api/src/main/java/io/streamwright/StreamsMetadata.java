@@ -5,7 +5,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** What one instance of an application has. Immutable. */
+/** The endpoint, stores and partitions of one application instance. Immutable. */
 public interface StreamsMetadata {
 
     /** Returns where it takes requests; {@link HostInfo#unavailable()} if it has not set {@code application.server}. */
@@ -17,10 +17,10 @@ public interface StreamsMetadata {
     /** Returns the partitions that its tasks read. */
     Set<TopicPartition> topicPartitions();
 
-    /** Returns the partitions read by the tasks whose stores it keeps copies of. */
+    /** Returns the input partitions of its standby tasks. */
     Set<TopicPartition> standbyTopicPartitions();
 
-    /** Returns the names of the stores that it keeps copies of. */
+    /** Returns the names of its standby stores. */
     Set<String> standbyStateStoreNames();
 
     /** Returns the host of {@link #hostInfo()}. */

@@ -6,11 +6,8 @@ import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.Sensor;
 
 /**
- * The metrics of an application, to which a program may add its own.
- *
- * <p>Groups, names and tags are those of Kafka Streams, so that dashboards keep working.
- *
- * <p>Thread-safe.
+ * The application's metrics registry, which also accepts custom sensors. Groups, names and tags match those of Kafka
+ * Streams. Thread-safe.
  */
 public interface StreamsMetrics {
 

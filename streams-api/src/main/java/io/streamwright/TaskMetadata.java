@@ -7,7 +7,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** A task as it stood when it was asked about. Immutable. */
+/** An immutable snapshot of a task's status. */
 public interface TaskMetadata {
 
     /** Returns the task's id. */

@@ -3,7 +3,7 @@ package io.streamwright;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A worker of this instance and its tasks, as they stood when they were asked about. Immutable. */
+/** An immutable snapshot of a worker thread and its tasks. */
 public interface ThreadMetadata {
 
     /** Returns what it is doing: {@code STARTING}, {@code RUNNING}, {@code PENDING_SHUTDOWN} or {@code DEAD}. */
@@ -15,19 +15,19 @@ public interface ThreadMetadata {
     /** Returns its tasks. */
     Set<TaskMetadata> activeTasks();
 
-    /** Returns the tasks whose stores it keeps copies of. */
+    /** Returns its standby tasks. */
     Set<TaskMetadata> standbyTasks();
 
-    /** Returns how the log knows it as a reader. */
+    /** Returns the client id of its consumer. */
     String consumerClientId();
 
-    /** Returns how the log knows it as a reader of changelogs. */
+    /** Returns the client id of its restore consumer. */
     String restoreConsumerClientId();
 
-    /** Returns how the log knows it as a writer: the transactional ids of its tasks. */
+    /** Returns the transactional ids of its tasks. */
     Set<String> producerClientIds();
 
-    /** Returns how the log knows it when it looks after topics. */
+    /** Returns the client id of its admin client. */
     String adminClientId();
 
     @Override

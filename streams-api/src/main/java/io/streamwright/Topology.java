@@ -23,16 +23,16 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program as a graph of named nodes: sources read topics, processors work on records, sinks write topics.
+ * A graph of named source, processor and sink nodes.
  *
- * <p>Parents are added before their children. Processors that are connected, by forwarding or by a store they share, form a
- * sub-topology; sub-topologies exchange records by topics only. {@link StreamsBuilder} makes a topology from a program in the
- * DSL, and nodes may be added to it.
+ * <p>Add parents before their children. Nodes connected by forwarding or a shared store form a sub-topology;
+ * sub-topologies exchange records only through topics. A topology built by {@link StreamsBuilder} can be extended.
  *
- * <p>Every {@code add} and {@code connect} method returns this topology. Every {@code add} method throws {@link TopologyException} if the name is taken or empty, and changes nothing then. A
- * {@code null} where it is not allowed is a {@link NullPointerException}.
+ * <p>The {@code add} and {@code connect} methods return this topology. An {@code add} method throws {@link
+ * TopologyException} and changes nothing if the name is empty or taken. A null argument that is not allowed causes a
+ * {@link NullPointerException}.
  *
- * <p>Owner: the thread that builds the program.
+ * <p>Use only on the thread that builds the topology.
  */
 public class Topology {
     private final TopologyGraph graph;
@@ -323,7 +323,7 @@ public class Topology {
         return this;
     }
 
-    /** Adds a store of every instance of the application, with the configured timestamp extractor. */
+    /** Adds a global store, using the default timestamp extractor. */
     public <K extends @Nullable Object, V extends @Nullable Object, S extends StateStore> Topology addGlobalStore(
             StoreBuilder<S> storeBuilder,
             String sourceName,
@@ -378,7 +378,7 @@ public class Topology {
         return this;
     }
 
-    /** Adds a store of the tasks that a topic is the changelog of, with the configured timestamp extractor. */
+    /** Adds a read-only store whose source topic is its changelog, using the default timestamp extractor. */
     public <K extends @Nullable Object, V extends @Nullable Object, S extends StateStore>
             Topology addReadOnlyStateStore(
                     StoreBuilder<S> storeBuilder,
@@ -468,13 +468,13 @@ public class Topology {
         return this;
     }
 
-    /** Returns what was added so far. */
+    /** Returns a description of the current topology. */
     public TopologyDescription describe() {
         return graph.describe();
     }
 
     /**
-     * For the engine and the test driver: returns the whole program, checked.
+     * Returns the validated topology, for the engine and test driver.
      *
      * @throws TopologyException if an internal topic is not both written and read
      */
@@ -482,12 +482,12 @@ public class Topology {
         return graph.blueprint();
     }
 
-    /** For the engine and the test driver: returns the settings of the application that runs this topology, as they are for it. */
+    /** Returns the application's settings with this topology's overrides, for the engine and test driver. */
     public StreamsConfig settings(StreamsConfig application) {
         return config == null ? application : config.over(application);
     }
 
-    /** For the engine and the test driver: returns the same, with the stores that settings ask for where the program chooses none. */
+    /** Returns the validated topology with the configured default stores, for the engine and test driver. */
     public Blueprint blueprint(StreamsConfig application) {
         return blueprint()
                 .withStoresOf(DefaultStores.in(config, application), DefaultStores.keepHeaders(settings(application)));

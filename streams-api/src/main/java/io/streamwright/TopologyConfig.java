@@ -14,20 +14,17 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of one topology: those of the application, with some of them replaced (KIP-591).
+ * The application's configuration with overrides for one topology (KIP-591).
  *
- * <p>Give it to {@link StreamsBuilder#StreamsBuilder(TopologyConfig)} or {@link Topology#Topology(TopologyConfig)}: settings that say
- * how a program becomes a topology act there, as {@code processor.wrapper.class}, {@code dsl.store.suppliers.class},
- * {@code dsl.store.format} and {@code ensure.explicit.internal.resource.naming}. When the topology runs, the replaced settings go over
- * those of the application that runs it.
+ * <p>Pass it to {@link StreamsBuilder#StreamsBuilder(TopologyConfig)} or {@link Topology#Topology(TopologyConfig)} to
+ * apply build-time settings such as {@code processor.wrapper.class}, {@code dsl.store.suppliers.class}, {@code
+ * dsl.store.format} and {@code ensure.explicit.internal.resource.naming}. The overrides also apply at run time.
  *
- * <p>As a configuration it holds the settings that a topology may replace, as they are for this topology; {@link #originals()} holds all
- * settings of the application, with the replaced ones.
- *
- * <p>Immutable, but for {@link #topologyOverrides}, which nobody reads after the constructor.
+ * <p>The getters cover the overridable settings; {@link #originals()} has all effective settings. Immutable except for
+ * {@link #topologyOverrides}, whose modification has no effect.
  */
 public final class TopologyConfig extends AbstractConfig {
-    /** Name of the topology, for the program alone; tasks and internal topics do not have it. Null if it has none. */
+    /** The topology's name, or null. It is not used in task ids or internal topic names. */
     public final @Nullable String topologyName;
 
     /** Always true. */
@@ -36,13 +33,13 @@ public final class TopologyConfig extends AbstractConfig {
     /** The application's settings. */
     public final StreamsConfig applicationConfigs;
 
-    /** A copy of what was given to replace some of them. */
+    /** A copy of the overrides. */
     public final Properties topologyOverrides;
 
     /** How many records are fetched ahead for each input partition. */
     public final int maxBufferedSize;
 
-    /** Memory for cached state, over all workers, in bytes. */
+    /** The configured record cache size in bytes; 0 makes tables forward every update. */
     public final long cacheSize;
 
     /** How long a task waits for input partitions that have run dry, in milliseconds. */
@@ -54,16 +51,16 @@ public final class TopologyConfig extends AbstractConfig {
     /** Value of {@code default.dsl.store}: {@code rocksDB} or {@code in_memory}. */
     public final String storeType;
 
-    /** Value of {@code dsl.store.suppliers.class}; null for the stores of the house. */
+    /** The value of {@code dsl.store.suppliers.class}; null for the built-in stores. */
     public final @Nullable Class<?> dslStoreSuppliers;
 
     /** Makes timestamp extractors for sources that name none. */
     public final Supplier<TimestampExtractor> timestampExtractorSupplier;
 
-    /** Makes what decides about records that cannot be deserialized. */
+    /** Supplies the deserialization exception handler. */
     public final Supplier<DeserializationExceptionHandler> deserializationExceptionHandlerSupplier;
 
-    /** Makes what decides when a processor throws. */
+    /** Supplies the processing exception handler. */
     public final Supplier<ProcessingExceptionHandler> processingExceptionHandlerSupplier;
 
     /** Whether {@code build()} refuses internal topics and stores whose names are generated (KIP-1111). */
@@ -80,11 +77,9 @@ public final class TopologyConfig extends AbstractConfig {
     }
 
     /**
-     * Replaces some of the application's settings.
+     * Creates a configuration with overrides. Settings that cannot be overridden are ignored with a warning.
      *
-     * @param topologyName the topology's name; null for none
-     * @param globalAppConfigs the application's settings
-     * @param topologyOverrides settings to replace, by name. One that no topology can have for itself is left aside with a warning
+     * @param topologyName null for none
      * @throws ConfigException if a setting is wrong, or two do not go together
      */
     public TopologyConfig(@Nullable String topologyName, StreamsConfig globalAppConfigs, Properties topologyOverrides) {
@@ -124,10 +119,8 @@ public final class TopologyConfig extends AbstractConfig {
     }
 
     /**
-     * Makes what chooses the stores of operators for which the program names none: the class that {@code dsl.store.suppliers.class}
-     * names, configured with all settings; otherwise what {@code default.dsl.store} names.
-     *
-     * @return empty if neither is set
+     * Returns the store suppliers set by {@code dsl.store.suppliers.class} or else {@code default.dsl.store}; empty if
+     * neither is set.
      */
     public Optional<DslStoreSuppliers> resolveDslStoreSuppliers() {
         if (originals().containsKey(StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG)) {
@@ -140,7 +133,7 @@ public final class TopologyConfig extends AbstractConfig {
         return Optional.of(storeType.equals(StoreSettings.IN_MEMORY) ? StoreType.IN_MEMORY : StoreType.ROCKS_DB);
     }
 
-    /** Makes what sees the suppliers of all processors, configured with all settings. */
+    /** Creates and configures the processor wrapper. */
     ProcessorWrapper processorWrapper() {
         ProcessorWrapper named =
                 getConfiguredInstance(StreamsConfig.PROCESSOR_WRAPPER_CLASS_CONFIG, ProcessorWrapper.class);
@@ -152,7 +145,7 @@ public final class TopologyConfig extends AbstractConfig {
         return topologyName != null;
     }
 
-    /** Returns what tasks of the topology follow. */
+    /** Returns the task-level settings. */
     public TaskConfig getTaskConfig() {
         return new TaskConfig(this);
     }
@@ -162,7 +155,7 @@ public final class TopologyConfig extends AbstractConfig {
         return overrides.over(application);
     }
 
-    /** What the tasks of a topology follow. Immutable. */
+    /** The task-level settings of a topology. Immutable. */
     public static class TaskConfig {
         /** How long a task waits for input partitions that have run dry, in milliseconds. */
         public final long maxTaskIdleMs;

@@ -6,13 +6,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Topology} is made of, for people and for tools that draw it. Immutable.
- *
- * <p>{@link Object#toString()} gives the text that Kafka Streams gives for the same program, to the character.
+ * An immutable description of a {@link Topology}. Its {@code toString()} output is identical to that of Kafka Streams
+ * for the same topology.
  */
 public interface TopologyDescription {
 
-    /** Returns the parts that are connected without a topic in between, by id. */
+    /** Returns the sub-topologies, ordered by id. */
     Set<Subtopology> subtopologies();
 
     /** Returns the stores of which every instance of the application holds a full copy, by id. */

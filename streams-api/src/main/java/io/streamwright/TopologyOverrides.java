@@ -10,15 +10,11 @@ import org.apache.kafka.common.config.ConfigException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Settings of an application that a topology replaces. Immutable.
- *
- * @param settings by name, each one that a topology may have for itself
- */
+/** The application settings that a topology overrides. */
 record TopologyOverrides(Map<String, Object> settings) {
     private static final Logger LOG = LoggerFactory.getLogger(TopologyOverrides.class);
 
-    /** What a topology may have for itself. */
+    /** The settings that a topology may override. */
     private static final Set<String> NAMES = Set.of(
             StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG,
             StoreSettings.CACHE_MAX_BYTES_BUFFERING,

@@ -11,7 +11,7 @@ import io.streamwright.Setting.Presence;
 import io.streamwright.processor.api.ProcessorWrapper;
 import java.util.List;
 
-/** The settings that say how a program becomes a topology. Immutable. */
+/** Defines the settings that affect how a topology is built. */
 final class TopologySettings {
     private TopologySettings() {}
 

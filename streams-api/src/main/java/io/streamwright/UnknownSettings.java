@@ -13,11 +13,7 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
-/**
- * Finds settings that have no effect, most of them misspelt. Thread-safe: holds nothing that changes.
- *
- * <p>Not unknown is what the log's clients know, with or without one of the prefixes that pass settings through.
- */
+/** Finds settings without effect, usually misspellings. Kafka client settings, prefixed or not, count as known. */
 final class UnknownSettings {
 
     private static final List<String> PASSED_THROUGH = List.of(
@@ -30,7 +26,7 @@ final class UnknownSettings {
             StreamsConfig.CLIENT_TAG_PREFIX,
             StreamsConfig.TOPIC_PREFIX);
 
-    /** Settings of Kafka Streams that a program may bring along: right values are accepted, and do nothing on the logs that there are. */
+    /** Kafka Streams settings that are accepted but have no effect. */
     private static final Set<String> OF_KAFKA_STREAMS = Set.of(
             "default.client.supplier",
             "enable.transactional.statestores",

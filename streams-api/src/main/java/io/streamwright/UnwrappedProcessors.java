@@ -7,9 +7,8 @@ import io.streamwright.processor.api.WrappedFixedKeyProcessorSupplier;
 import io.streamwright.processor.api.WrappedProcessorSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Leaves all processors as they are: the wrapper of programs that name none. Thread-safe: holds nothing. */
+/** The default processor wrapper, which leaves processors unchanged. */
 enum UnwrappedProcessors implements ProcessorWrapper {
-    /** The only one. */
     INSTANCE;
 
     @Override

@@ -1,8 +1,8 @@
 /**
- * What every program starts with: the builder, the topology it builds, the configuration and the pair of key and value.
+ * The entry points of the API: the DSL builder, the topology and the configuration.
  *
- * <p>Runs on the thread of the program that builds a topology. Uses the other public packages of this module and
- * {@code io.streamwright.dsl}, which turns a builder's calls into a topology.
+ * <p>Runs on the thread that builds the topology. Uses this module's other public packages and {@code
+ * io.streamwright.dsl}.
  */
 @NullMarked
 package io.streamwright;
