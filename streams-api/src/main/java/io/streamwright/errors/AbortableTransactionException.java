@@ -4,20 +4,20 @@ import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error after which the transaction has to be aborted and its records processed again, with the same producer.
+ * Indicates that the transaction must be aborted and reprocessed with the same producer.
  *
- * <p>Always of the category {@link ErrorCategory#ABORTABLE}; so are the sub-classes that programs add. Immutable.
+ * <p>This exception and its subclasses have the category {@link ErrorCategory#ABORTABLE}.
  */
 public class AbortableTransactionException extends ApiException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public AbortableTransactionException(String message) {
         super(message);
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public AbortableTransactionException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -4,20 +4,20 @@ import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error after which the producer has to be closed and opened anew, and the transaction's records processed again.
+ * Indicates that the producer must be recreated and the transaction reprocessed.
  *
- * <p>Always of the category {@link ErrorCategory#APPLICATION_RECOVERABLE}; so are the sub-classes that programs add. Immutable.
+ * <p>This exception and its subclasses have the category {@link ErrorCategory#APPLICATION_RECOVERABLE}.
  */
 public class ApplicationRecoverableTransactionException extends ApiException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public ApplicationRecoverableTransactionException(String message) {
         super(message);
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public ApplicationRecoverableTransactionException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides about an error of a transaction by its category alone. Immutable.
  *
- * <p>Without further words, as {@code transaction.error.handler} makes it unless that is set:
+ * <p>This is the default {@code transaction.error.handler}. Its default rules are:
  *
  * <table>
  * <caption>Rules by default</caption>
- * <tr><th>category</th><th>answer</th><th>at most</th><th>then</th></tr>
+ * <tr><th>category</th><th>response</th><th>at most</th><th>then</th></tr>
  * <tr><td>{@link ErrorCategory#PRODUCER_RETRIABLE}, {@link ErrorCategory#PRODUCER_REFRESH_RETRIABLE}</td>
  *     <td>{@link Action#RETRY}</td><td>no limit; after {@code task.timeout.ms} the error counts as
  *     {@link ErrorCategory#APPLICATION_RECOVERABLE}</td><td></td></tr>
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *     <td>{@link Action#SHUTDOWN_CLIENT}</td><td></td><td></td></tr>
  * </table>
  *
- * <p>A program changes single rules:
+ * <p>To override individual rules:
  *
  * <pre>{@code
  * CategoryTransactionErrorHandler.builder()
@@ -73,7 +73,7 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
         };
     }
 
-    /** Begins a handler that has the rules by default, save those that are given. */
+    /** Returns a builder that starts with the default rules. */
     public static Builder builder() {
         return new Builder();
     }
@@ -92,9 +92,10 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
         private Builder() {}
 
         /**
-         * Sets the rule of a category, in place of the one it had.
+         * Replaces the rule of a category.
          *
-         * @throws IllegalArgumentException if an answer of the rule is not legal for the category; nothing was changed
+         * @throws IllegalArgumentException if one of its responses is illegal for the category; the builder is
+         *     unchanged
          */
         public Builder on(ErrorCategory category, Rule rule) {
             checkLegal(category, rule.first);
@@ -116,10 +117,7 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
         }
     }
 
-    /**
-     * What is done about the errors of one category: about the first attempts, how often, how long between, and what then.
-     * Immutable.
-     */
+    /** The response, attempt limit, backoff and fallback response for one error category. Immutable. */
     public static final class Rule {
 
         private static final int UNLIMITED = Integer.MAX_VALUE;
@@ -140,15 +138,14 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
             this.afterwards = afterwards;
         }
 
-        /** Answers every failure alike, without limit, with the backoff that the response has. */
+        /** Returns a rule that always gives this response, including its backoff. */
         public static Rule answer(TransactionErrorResponse response) {
             return new Rule(response, UNLIMITED, null, shutdownClient());
         }
 
         /**
-         * Limits how often the answer is given while the task does not commit.
+         * Limits the attempts without a successful commit. Further failures get the response set by {@link #then}.
          *
-         * @param attempts 1 or more; the next failure in a row is answered by {@link #then}
          * @throws IllegalArgumentException if it is less than 1
          */
         public Rule atMost(int attempts) {
@@ -159,11 +156,11 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
         }
 
         /**
-         * Sets how long the task waits before it goes on, in place of a backoff that the response has: a first time, doubled with
-         * each attempt, without jitter. What {@link #then} answers is not meant.
+         * Replaces the response's backoff with one that doubles on each attempt, without jitter. Does not apply to
+         * {@link #then}.
          *
-         * @param first of the first attempt, 0 to 365 days
-         * @param longest what doubling ends at, not less than the first, at most 365 days
+         * @param first the initial backoff, 0 to 365 days
+         * @param longest the maximum backoff, from {@code first} to 365 days
          * @throws IllegalArgumentException if one of them is outside of its range
          */
         public Rule backoff(Duration first, Duration longest) {
@@ -171,8 +168,8 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
         }
 
         /**
-         * Sets the answer to every failure behind those that {@link #atMost} counts; {@link Action#SHUTDOWN_CLIENT} unless set. Without
-         * {@code atMost} it is never given.
+         * Sets the response used once the {@link #atMost} limit, if any, is exceeded. Defaults to {@link
+         * Action#SHUTDOWN_CLIENT}.
          */
         public Rule then(TransactionErrorResponse response) {
             return new Rule(first, attempts, backoff, response);

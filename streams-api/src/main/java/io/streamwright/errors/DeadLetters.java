@@ -35,7 +35,7 @@ final class DeadLetters {
         return topic == null ? NONE : new DeadLetters(topic.toString());
     }
 
-    /** Returns the dead letter of the record at work, in a list; an empty list if there is no topic for it. */
+    /** Returns the dead letter for the current record, or an empty list if no topic is configured. */
     List<ProducerRecord<byte[], byte[]>> of(ErrorHandlerContext context, Exception exception) {
         if (topic == null) {
             return List.of();

@@ -5,11 +5,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * Sends an output record again if the error may pass, and fails the task otherwise.
- *
- * <p>Where {@code errors.dead.letter.queue.topic.name} is set, the input record whose output fails the task goes there (KIP-1034).
- *
- * <p>Thread-safe: changes nothing once it is configured, which is before it is shared.
+ * Retries an output record after a retriable error, and fails the task otherwise. On failure, the input record goes to
+ * {@code errors.dead.letter.queue.topic.name}, if set (KIP-1034). Thread-safe once configured.
  */
 public class DefaultProductionExceptionHandler implements ProductionExceptionHandler {
 

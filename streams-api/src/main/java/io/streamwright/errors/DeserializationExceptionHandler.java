@@ -16,20 +16,12 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface DeserializationExceptionHandler extends Configurable {
 
-    /**
-     * Decides.
-     *
-     * @param context where it happened
-     * @param record the record as it was read
-     * @param exception what the deserializer threw
-     */
+    /** Returns how to handle an input record whose deserializer threw an exception. */
     Response handleError(ErrorHandlerContext context, ConsumerRecord<byte[], byte[]> record, Exception exception);
 
     /**
-     * Takes what the handler wants to know of the application's settings. Called once, before the first error; does nothing unless
-     * overridden.
-     *
-     * @param configs all settings by name, those of the program's own included
+     * Configures the handler with all application settings, including custom ones. Called once, before the first error.
+     * Does nothing by default.
      */
     @Override
     default void configure(Map<String, ?> configs) {}
@@ -38,7 +30,7 @@ public interface DeserializationExceptionHandler extends Configurable {
     enum Result {
         /** The record is skipped; its offset is committed. */
         RESUME(0, "RESUME"),
-        /** The error is the task's, which takes its transaction back. */
+        /** The task fails and aborts its transaction. */
         FAIL(1, "FAIL");
 
         /** A name for logs. */

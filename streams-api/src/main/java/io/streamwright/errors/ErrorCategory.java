@@ -15,9 +15,9 @@ public enum ErrorCategory {
     PRODUCER_RETRIABLE,
 
     /**
-     * Nothing was changed, and the same call may succeed once it goes to the right place.
+     * Nothing was changed, and the call may succeed on the right broker.
      *
-     * <p>Action: look up metadata or the coordinator anew, then as for {@link #PRODUCER_RETRIABLE}.
+     * <p>Action: refresh metadata or find the coordinator, then proceed as for {@link #PRODUCER_RETRIABLE}.
      */
     PRODUCER_REFRESH_RETRIABLE,
 
@@ -29,10 +29,9 @@ public enum ErrorCategory {
     ABORTABLE,
 
     /**
-     * The producer is done: it was fenced, or lost its group, or failed in a way that nobody knows.
+     * The producer is unusable: it was fenced, lost its group membership or failed with an unknown error.
      *
-     * <p>Action: abort what can be aborted, close the producer and write nothing more with it, open it anew (or rejoin the group
-     * where membership was lost), rewind the task to its last commit.
+     * <p>Action: abort if possible, recreate the producer or rejoin the group, and rewind the task to its last commit.
      */
     APPLICATION_RECOVERABLE,
 

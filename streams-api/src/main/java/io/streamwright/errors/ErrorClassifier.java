@@ -5,8 +5,7 @@ import java.util.Optional;
 /**
  * Says which category an error of a transaction falls into.
  *
- * <p>Set by {@code transaction.error.classifier}, to a class or to an object. Called by any worker: it must be thread-safe. A program
- * puts errors of its own in front of the standard ones:
+ * <p>Set by {@code transaction.error.classifier}, to a class or to an object. Called by any worker: it must be thread-safe. Custom mappings take precedence:
  *
  * <pre>{@code
  * ErrorClassifier mine = ErrorClassifier.standard()
@@ -26,19 +25,19 @@ public interface ErrorClassifier {
     ErrorCategory classify(Throwable error, TransactionApi api);
 
     /**
-     * Returns the classifier of the house, which follows the table of KIP-1050.
+     * Returns the built-in classifier, which follows KIP-1050.
      *
-     * <p>Wrappers ({@link java.util.concurrent.ExecutionException}, {@link java.util.concurrent.CompletionException} and a bare
-     * {@link org.apache.kafka.common.KafkaException}) are taken off first. A sub-class has the category of its nearest ancestor in
-     * the table. What is not in the table is {@link ErrorCategory#APPLICATION_RECOVERABLE}.
+     * <p>It first unwraps {@code ExecutionException}, {@code CompletionException} and plain {@code KafkaException}. A
+     * subclass has the category of its nearest known ancestor. Unknown errors are {@link
+     * ErrorCategory#APPLICATION_RECOVERABLE}.
      */
     static ErrorClassifier standard() {
         return StandardErrorClassifier.INSTANCE;
     }
 
     /**
-     * Returns this classifier for errors that an abort raises: what would be answered with an abort is
-     * {@link ErrorCategory#APPLICATION_RECOVERABLE} there, as another abort of the same producer cannot succeed.
+     * Returns a classifier for errors during an abort. Abortable errors become {@link
+     * ErrorCategory#APPLICATION_RECOVERABLE}, since another abort with the same producer cannot succeed.
      */
     default ErrorClassifier whileAborting() {
         return (error, api) -> {
@@ -48,24 +47,20 @@ public interface ErrorClassifier {
     }
 
     /**
-     * Returns a classifier that has errors of one more type in a category, for both APIs; all others it leaves to this one.
+     * Returns a classifier that maps a type and its subclasses to a category for both APIs, and delegates other errors
+     * to this one.
      *
-     * <p>Wrappers are taken off first, as {@link #standard()} does; an error that is nothing but a wrapper is seen as it is. The type
-     * that was added last is asked first, and the first that fits decides: so add a type before its sub-types.
-     *
-     * @param type the errors, sub-classes included
-     * @param category what they mean
+     * <p>Errors are unwrapped as in {@link #standard()}; a wrapper without a cause is matched itself. The last matching
+     * type added wins, so add a type before its subtypes.
      */
     default ErrorClassifier withCategory(Class<? extends Throwable> type, ErrorCategory category) {
         return new OwnErrorClassifier(type, category, this);
     }
 
     /**
-     * Returns the category that the program itself has given an error: as it is one of the five exceptions of this package, or of a
-     * type that was put in by {@link #withCategory}. A processor that throws such an error has its transaction treated accordingly;
-     * all other errors of processors are the processing handler's.
-     *
-     * @return empty if only the table of the house, or nobody, knows the error
+     * Returns the category that user code chose for an error, through {@link #withCategory} or one of this package's
+     * five transaction exceptions; empty otherwise. Such an error from a processor is handled as a transaction error
+     * instead of going to the processing exception handler.
      */
     default Optional<ErrorCategory> ownCategory(Throwable error) {
         return OwnErrorClassifier.byException(error);

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 
-/** Takes off what an error is wrapped in on its way from where it was raised. Thread-safe: holds nothing. */
+/** Unwraps errors from generic wrapper exceptions. */
 final class ErrorWrappers {
 
     /** Bounds the search through causes, which may form a ring. */

@@ -4,20 +4,20 @@ import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error of a transaction that stays until a setting, a topic or a permission is changed.
+ * Indicates a transaction error that persists until a setting, topic or ACL is changed.
  *
- * <p>Always of the category {@link ErrorCategory#INVALID_CONFIGURATION}; so are the sub-classes that programs add. Immutable.
+ * <p>This exception and its subclasses have the category {@link ErrorCategory#INVALID_CONFIGURATION}.
  */
 public class InvalidConfigurationTransactionException extends ApiException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public InvalidConfigurationTransactionException(String message) {
         super(message);
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public InvalidConfigurationTransactionException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

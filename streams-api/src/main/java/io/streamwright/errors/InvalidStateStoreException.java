@@ -5,17 +5,17 @@ public class InvalidStateStoreException extends StreamsException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public InvalidStateStoreException(String message) {
         super(message);
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public InvalidStateStoreException(String message, Throwable cause) {
         super(message, cause);
     }
 
-    /** Says what caused it. */
+    /** Creates an exception with the given cause. */
     public InvalidStateStoreException(Throwable cause) {
         super(cause);
     }

@@ -5,12 +5,12 @@ public class InvalidStateStorePartitionException extends InvalidStateStoreExcept
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public InvalidStateStorePartitionException(String message) {
         super(message);
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public InvalidStateStorePartitionException(String message, Throwable cause) {
         super(message, cause);
     }

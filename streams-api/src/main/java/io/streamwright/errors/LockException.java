@@ -5,17 +5,17 @@ public class LockException extends StreamsException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public LockException(String message) {
         super(message);
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public LockException(String message, Throwable cause) {
         super(message, cause);
     }
 
-    /** Says what caused it. */
+    /** Creates an exception with the given cause. */
     public LockException(Throwable cause) {
         super(cause);
     }

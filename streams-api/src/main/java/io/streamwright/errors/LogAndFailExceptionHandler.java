@@ -29,7 +29,7 @@ public class LogAndFailExceptionHandler implements DeserializationExceptionHandl
     @Override
     public Response handleError(
             ErrorHandlerContext context, ConsumerRecord<byte[], byte[]> record, Exception exception) {
-        // The application says the same once more, with what becomes of it: one cause, one error in the log.
+        // Debug level, because the application logs this failure as an error.
         log.debug(
                 "record cannot be deserialized: task={} topic={} partition={} offset={}",
                 context.taskId(),

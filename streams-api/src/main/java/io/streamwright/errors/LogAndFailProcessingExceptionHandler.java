@@ -29,7 +29,7 @@ public class LogAndFailProcessingExceptionHandler implements ProcessingException
 
     @Override
     public Response handleError(ErrorHandlerContext context, @Nullable Record<?, ?> record, Exception exception) {
-        // The application says the same once more, with what becomes of it: one cause, one error in the log.
+        // Debug level, because the application logs this failure as an error.
         log.debug(
                 "processor failed: processor={} task={} topic={} partition={} offset={}",
                 context.processorNodeId(),

@@ -1,11 +1,11 @@
 package io.streamwright.errors;
 
-/** An internal topic that exists, and is not as the program needs it. */
+/** Indicates that an existing internal topic does not match the topology's requirements. */
 public class MisconfiguredInternalTopicException extends StreamsException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says which topic, what it should be and what to do. */
+    /** Creates an exception with the given message. */
     public MisconfiguredInternalTopicException(String message) {
         super(message);
     }

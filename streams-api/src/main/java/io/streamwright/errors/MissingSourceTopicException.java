@@ -5,7 +5,7 @@ public class MissingSourceTopicException extends StreamsException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public MissingSourceTopicException(String message) {
         super(message);
     }

@@ -2,7 +2,7 @@ package io.streamwright.errors;
 
 import java.util.Optional;
 
-/** Has errors of one type of the program's own in a category, and leaves the others to the classifier behind it. Immutable. */
+/** Maps one user-specified error type to a category and delegates all others. */
 final class OwnErrorClassifier implements ErrorClassifier {
     private final Class<? extends Throwable> type;
     private final ErrorCategory category;

@@ -17,19 +17,15 @@ import org.jspecify.annotations.Nullable;
 public interface ProcessingExceptionHandler extends Configurable {
 
     /**
-     * Decides.
+     * Returns how to handle an exception from a processor or punctuator.
      *
-     * @param context where it happened
-     * @param record what the processor was given; null in a punctuation
-     * @param exception what the processor, or its punctuator, threw
+     * @param record the processor's input; null in a punctuation
      */
     Response handleError(ErrorHandlerContext context, @Nullable Record<?, ?> record, Exception exception);
 
     /**
-     * Takes what the handler wants to know of the application's settings. Called once, before the first error; does nothing unless
-     * overridden.
-     *
-     * @param configs all settings by name, those of the program's own included
+     * Configures the handler with all application settings, including custom ones. Called once, before the first error.
+     * Does nothing by default.
      */
     @Override
     default void configure(Map<String, ?> configs) {}
@@ -41,7 +37,7 @@ public interface ProcessingExceptionHandler extends Configurable {
          * then stays, and so does what other processors did about the same input record.
          */
         RESUME(1, "RESUME"),
-        /** The error is the task's, which takes its transaction back. */
+        /** The task fails and aborts its transaction. */
         FAIL(2, "FAIL");
 
         /** A name for logs. */

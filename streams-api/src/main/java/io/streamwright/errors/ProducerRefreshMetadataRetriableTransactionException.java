@@ -4,20 +4,20 @@ import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error of a transaction after which the same call may succeed, once metadata or the coordinator were looked up anew.
+ * Indicates that the call can be retried after refreshing metadata or finding the coordinator.
  *
- * <p>Always of the category {@link ErrorCategory#PRODUCER_REFRESH_RETRIABLE}; so are the sub-classes that programs add. Immutable.
+ * <p>This exception and its subclasses have the category {@link ErrorCategory#PRODUCER_REFRESH_RETRIABLE}.
  */
 public class ProducerRefreshMetadataRetriableTransactionException extends ApiException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public ProducerRefreshMetadataRetriableTransactionException(String message) {
         super(message);
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public ProducerRefreshMetadataRetriableTransactionException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

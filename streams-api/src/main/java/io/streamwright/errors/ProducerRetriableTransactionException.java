@@ -4,20 +4,20 @@ import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error of a transaction after which the same call may succeed.
+ * Indicates that the failed call can be retried.
  *
- * <p>Always of the category {@link ErrorCategory#PRODUCER_RETRIABLE}; so are the sub-classes that programs add. Immutable.
+ * <p>This exception and its subclasses have the category {@link ErrorCategory#PRODUCER_RETRIABLE}.
  */
 public class ProducerRetriableTransactionException extends ApiException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public ProducerRetriableTransactionException(String message) {
         super(message);
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public ProducerRetriableTransactionException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

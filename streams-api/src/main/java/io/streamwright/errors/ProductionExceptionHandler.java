@@ -25,13 +25,8 @@ public interface ProductionExceptionHandler extends Configurable {
     Response handleError(ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception exception);
 
     /**
-     * Decides about a record that cannot be serialized; fails the task unless overridden. {@link Result#RETRY} is no answer to this:
-     * the same serializer would be given the same record.
-     *
-     * @param context where it happened
-     * @param record the record as the sink was given it
-     * @param exception what the serializer threw
-     * @param origin which of the two serializers it was
+     * Returns how to handle a serialization failure; fails the task by default. {@link Result#RETRY} is not valid, as
+     * it would repeat the same failure.
      */
     default Response handleSerializationError(
             ErrorHandlerContext context,
@@ -42,10 +37,8 @@ public interface ProductionExceptionHandler extends Configurable {
     }
 
     /**
-     * Takes what the handler wants to know of the application's settings. Called once, before the first error; does nothing unless
-     * overridden.
-     *
-     * @param configs all settings by name, those of the program's own included
+     * Configures the handler with all application settings, including custom ones. Called once, before the first error.
+     * Does nothing by default.
      */
     @Override
     default void configure(Map<String, ?> configs) {}
@@ -54,7 +47,7 @@ public interface ProductionExceptionHandler extends Configurable {
     enum Result {
         /** The output record is left out; the work on its input record goes on. */
         RESUME(0, "RESUME"),
-        /** The error is the task's, which takes its transaction back. */
+        /** The task fails and aborts its transaction. */
         FAIL(1, "FAIL"),
         /** The record is sent again. */
         RETRY(2, "RETRY");

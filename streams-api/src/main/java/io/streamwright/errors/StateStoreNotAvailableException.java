@@ -5,12 +5,12 @@ public class StateStoreNotAvailableException extends InvalidStateStoreException 
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public StateStoreNotAvailableException(String message) {
         super(message);
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public StateStoreNotAvailableException(String message, Throwable cause) {
         super(message, cause);
     }

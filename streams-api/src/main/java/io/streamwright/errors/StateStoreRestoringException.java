@@ -1,9 +1,8 @@
 package io.streamwright.errors;
 
 /**
- * A store that cannot be read yet because it is being restored: ask again later.
- *
- * <p>Kafka Streams has no such exception; to a program that knows only its superclass, the store is not ready yet.
+ * Indicates that a store is being restored; retry the query later. This is a Streamwright extension, which Kafka
+ * Streams code can catch as its superclass.
  */
 public class StateStoreRestoringException extends StreamsRebalancingException {
 

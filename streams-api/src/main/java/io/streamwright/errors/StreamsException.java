@@ -16,34 +16,34 @@ public class StreamsException extends KafkaException {
 
     private transient @Nullable TaskId taskId;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public StreamsException(String message) {
         this(message, (TaskId) null);
     }
 
-    /** Says what happened, and to which task. */
+    /** Creates an exception with the given message and task. */
     public StreamsException(String message, @Nullable TaskId taskId) {
         super(message);
         this.taskId = taskId;
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public StreamsException(String message, Throwable cause) {
         this(message, cause, null);
     }
 
-    /** Says what happened, to which task, and what caused it. */
+    /** Creates an exception with the given message, cause and task. */
     public StreamsException(String message, Throwable cause, @Nullable TaskId taskId) {
         super(message, cause);
         this.taskId = taskId;
     }
 
-    /** Says what caused it. */
+    /** Creates an exception with the given cause. */
     public StreamsException(Throwable cause) {
         this(cause, null);
     }
 
-    /** Says what caused it, and in which task. */
+    /** Creates an exception with the given cause and task. */
     public StreamsException(Throwable cause, @Nullable TaskId taskId) {
         super(cause);
         this.taskId = taskId;

@@ -8,11 +8,7 @@ package io.streamwright.errors;
 @FunctionalInterface
 public interface StreamsUncaughtExceptionHandler {
 
-    /**
-     * Decides.
-     *
-     * @param exception what ended the worker
-     */
+    /** Returns how to respond to the uncaught exception. */
     StreamThreadExceptionResponse handle(Throwable exception);
 
     /** What happens when an exception ends a worker. */

@@ -1,21 +1,21 @@
 package io.streamwright.errors;
 
-/** Tasks that could not be assigned to the instances of an application: a task assignor failed, or its answer cannot be carried out. */
+/** Indicates that the task assignor failed or returned an invalid assignment. */
 public class TaskAssignmentException extends StreamsException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public TaskAssignmentException(String message) {
         super(message);
     }
 
-    /** Says what happened, and why. */
+    /** Creates an exception with the given message and cause. */
     public TaskAssignmentException(String message, Throwable cause) {
         super(message, cause);
     }
 
-    /** Says why. */
+    /** Creates an exception with the given cause. */
     public TaskAssignmentException(Throwable cause) {
         super(cause);
     }

@@ -1,6 +1,6 @@
 package io.streamwright.errors;
 
-/** A text that names no task. */
+/** Indicates that a string is not a valid task id. */
 public class TaskIdFormatException extends StreamsException {
 
     private static final long serialVersionUID = 1L;
@@ -15,7 +15,7 @@ public class TaskIdFormatException extends StreamsException {
         super(describe(text), cause);
     }
 
-    /** Says why a text cannot be read. */
+    /** Creates an exception with the given cause. */
     public TaskIdFormatException(Throwable cause) {
         super(cause);
     }

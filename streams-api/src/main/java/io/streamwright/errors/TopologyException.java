@@ -5,17 +5,17 @@ public class TopologyException extends StreamsException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened. */
+    /** Creates an exception with the given message. */
     public TopologyException(String message) {
         super(message);
     }
 
-    /** Says what happened, and what caused it. */
+    /** Creates an exception with the given message and cause. */
     public TopologyException(String message, Throwable cause) {
         super(message, cause);
     }
 
-    /** Says what caused it. */
+    /** Creates an exception with the given cause. */
     public TopologyException(Throwable cause) {
         super(cause);
     }

@@ -13,14 +13,13 @@ public final class TransactionErrorResponse {
 
     /** What can be done about an error of a task's transaction, in the order of severity. */
     public enum Action {
-        /** The failed call is made again, in the open transaction; nothing is taken back. */
+        /** Retries the failed call within the open transaction. */
         RETRY,
         /** The transaction is aborted and its records are processed again, with the same producer. */
         ABORT_AND_REWIND,
         /**
-         * The producer is closed and opened anew, which forces an open transaction to its end, and the records of a transaction that
-         * did not commit are processed again. For {@link ErrorCategory#INVALID_CONFIGURATION} this means to try again later, as
-         * somebody may create the topic or give the right that is missing.
+         * Recreates the producer, which ends any open transaction, and reprocesses uncommitted records. For {@link
+         * ErrorCategory#INVALID_CONFIGURATION}, this retries in case a missing topic or ACL has been added.
          */
         REINITIALIZE,
         /** The transaction is aborted and this instance of the application stops; its other tasks commit first. */
@@ -64,7 +63,7 @@ public final class TransactionErrorResponse {
         return new TransactionErrorResponse(Action.ABORT_AND_REWIND, null);
     }
 
-    /** Opens the producer anew and processes again what did not commit: {@link Action#REINITIALIZE}. */
+    /** Recreates the producer and reprocesses uncommitted records: {@link Action#REINITIALIZE}. */
     public static TransactionErrorResponse reinitialize() {
         return new TransactionErrorResponse(Action.REINITIALIZE, null);
     }
@@ -80,7 +79,7 @@ public final class TransactionErrorResponse {
     }
 
     /**
-     * Returns this answer with a wait of the task before it goes on; only this task waits. A shutdown does not wait.
+     * Returns a copy with a backoff, which delays only the failed task. Shutdowns ignore it.
      *
      * @param backoff 0 to 365 days
      * @throws IllegalArgumentException if it is negative or longer

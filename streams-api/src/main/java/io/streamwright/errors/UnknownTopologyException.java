@@ -1,6 +1,6 @@
 package io.streamwright.errors;
 
-/** A topology that the application does not have. There is one without a name; kept so that programs that catch it compile. */
+/** Indicates an unknown named topology. Exists for source compatibility; an application has one unnamed topology. */
 public class UnknownTopologyException extends StreamsException {
 
     private static final long serialVersionUID = 1L;

@@ -1,8 +1,8 @@
 /**
- * What can go wrong: exceptions, the categories of a failed transaction, and what a program may decide about them.
+ * Exceptions, transaction error categories and error handlers.
  *
- * <p>Handlers run on the worker thread whose task failed. May use {@code processor} for task ids and records, and the root package for
- * names of settings.
+ * <p>Handlers run on the worker thread of the failed task. May use {@code processor} and the root package's setting
+ * names.
  */
 @NullMarked
 package io.streamwright.errors;
