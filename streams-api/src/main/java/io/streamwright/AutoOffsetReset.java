@@ -10,7 +10,7 @@ public class AutoOffsetReset {
 
     /** The offset reset strategies. */
     public enum Strategy {
-        /** There is none: a partition without a committed offset is an error. */
+        /** No reset: a partition without a committed offset is an error. */
         NONE,
         /** The first record that the log still holds. */
         EARLIEST,

@@ -3,11 +3,11 @@ package io.streamwright;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * When a task's transaction has to end. Immutable.
+ * The limits on a task's transaction.
  *
- * @param commitIntervalMs milliseconds after which a task commits what it has done; 0 commits after each batch of records
- * @param transactionTimeoutMs milliseconds after which the log aborts a transaction that did not end
- * @param uncommittedMaxBytes bytes of uncommitted state at which a task commits early; -1 for no bound
+ * @param commitIntervalMs the time after which a task commits; 0 commits after each batch of records
+ * @param transactionTimeoutMs the time after which the log aborts an open transaction
+ * @param uncommittedMaxBytes the amount of uncommitted state that triggers an early commit; -1 for no limit
  */
 public record CommitLimits(long commitIntervalMs, long transactionTimeoutMs, long uncommittedMaxBytes) {
 

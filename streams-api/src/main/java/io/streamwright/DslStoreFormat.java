@@ -2,7 +2,7 @@ package io.streamwright;
 
 import java.util.Locale;
 
-/** What stores of the DSL keep beside a value (KIP-1285). */
+/** The metadata that DSL stores keep with each value (KIP-1285). */
 public enum DslStoreFormat {
     /** Nothing. */
     PLAIN("PLAIN"),

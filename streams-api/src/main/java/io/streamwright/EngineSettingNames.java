@@ -37,8 +37,8 @@ interface EngineSettingNames {
     String DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_CONFIG = "default.timestamp.extractor";
 
     /**
-     * How long a task waits for input partitions that have run dry while others have records, so as to process in the order of
-     * time. 0 waits for what the log already has; -1 does not wait. Milliseconds; default 0.
+     * How long a task waits for empty input partitions in order to process by timestamp. With 0 it waits only to fetch
+     * records already in the log; -1 never waits. Milliseconds; default 0.
      */
     String MAX_TASK_IDLE_MS_CONFIG = "max.task.idle.ms";
 

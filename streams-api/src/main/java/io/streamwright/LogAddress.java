@@ -7,11 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The address of a log, as {@code bootstrap.servers} has it. Immutable.
- *
- * @param text the address
- */
+/** The address of a log, as given in {@code bootstrap.servers}. */
 record LogAddress(String text) {
 
     private static final String EMBEDDED = "embedded:";

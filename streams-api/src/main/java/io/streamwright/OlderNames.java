@@ -2,7 +2,7 @@ package io.streamwright;
 
 import java.util.Map;
 
-/** Settings that are read only where their newer name is not set. Immutable. */
+/** Legacy setting names, which are read only if their replacement is unset. */
 final class OlderNames {
     /** The newer name, by the older one. */
     static final Map<String, String> NEWER = Map.of(

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code topology.optimization}. Immutable. */
+/** Parses {@code topology.optimization}. */
 final class Optimizations {
     private Optimizations() {}
 

@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a setting's value has to be like. Immutable.
+ * A validation rule for a setting.
  *
- * @param allowed says so, in words that continue "Allowed: "
- * @param problem says what is wrong with a parsed value, in words that continue "it "; null if nothing is
+ * @param allowed describes the valid values, to follow "Allowed: "
+ * @param problem describes why a parsed value is invalid, to follow "it "; returns null if it is valid
  */
 record Rule(String allowed, Function<Object, @Nullable String> problem) {
 

@@ -6,16 +6,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One setting of {@link StreamsConfig}: what it may be, and how a wrong value is refused. Immutable.
- *
- * @param name the setting's name
- * @param type how its text is read
- * @param presence whether it may be left out, and what then
- * @param importance how likely it is to be set
- * @param rule what its value has to be like
- * @param documentation what it does, with its unit
- */
+/** The definition and validation of one {@link StreamsConfig} setting. */
 record Setting(
         String name,
         ConfigDef.Type type,

@@ -25,14 +25,14 @@ interface StoreSettingNames {
     String STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG = "statestore.uncommitted.max.bytes";
 
     /**
-     * Lets the group of the operating system write to the application's directory of state, which it may read. Others may do neither.
-     * Boolean; default false.
+     * Whether the OS group gets write as well as read access to the state directory. Other users get neither. Default
+     * false.
      */
     String ALLOW_OS_GROUP_WRITE_ACCESS_CONFIG = "allow.os.group.write.access";
 
     /**
-     * How long the state of a task that has moved away stays before it is deleted: a task that comes back sooner misses little.
-     * Milliseconds; default 600000.
+     * How long a migrated task's state is kept, so that it restores quickly if it returns. Milliseconds; default
+     * 600000.
      */
     String STATE_CLEANUP_DELAY_MS_CONFIG = "state.cleanup.delay.ms";
 
@@ -47,8 +47,8 @@ interface StoreSettingNames {
     long STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED = -1;
 
     /**
-     * Added to the retention of window and session stores for that of their changelogs, so that clocks may differ.
-     * Counts when the changelog is created. Milliseconds; default one day.
+     * Extra retention for window and session changelogs, to allow for clock drift. Applied when the changelog is
+     * created. Milliseconds; default one day.
      */
     String WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG = "windowstore.changelog.additional.retention.ms";
 

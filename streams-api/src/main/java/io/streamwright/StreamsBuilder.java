@@ -115,12 +115,10 @@ public class StreamsBuilder {
     }
 
     /**
-     * Reads a topic as a table: a record without a value deletes its key, one without a key is dropped.
+     * Reads a topic as a table. A null value deletes its key, and records with a null key are dropped.
      *
-     * @param topic the topic; written by key, best compacted
-     * @param consumed how it is read
-     * @param materialized how the table is kept; its serdes count where {@code consumed} leaves them open
-     * @return the table
+     * @param topic partitioned by key, and preferably compacted
+     * @param materialized configures the store; its serdes apply if {@code consumed} has none
      */
     public <K extends @Nullable Object, V extends @Nullable Object> KTable<K, V> table(
             String topic, Consumed<K, V> consumed, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {

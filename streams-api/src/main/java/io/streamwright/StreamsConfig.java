@@ -186,7 +186,7 @@ public class StreamsConfig extends AbstractConfig
         return configured == null ? address().defaultStateDirectory() : Path.of(configured);
     }
 
-    /** Returns how rates, averages and maxima are taken. */
+    /** Returns the sampling configuration and recording level of metrics. */
     public MetricConfig metricConfig() {
         return MetricSettings.config(this);
     }

@@ -23,7 +23,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** The table of all settings of {@link StreamsConfig}. Immutable. */
+/** Defines all settings of {@link StreamsConfig}. */
 final class StreamsConfigDef {
     private StreamsConfigDef() {}
 
@@ -247,7 +247,7 @@ final class StreamsConfigDef {
     }
 
     /**
-     * Returns the settings as they are, once each is found to be right by itself.
+     * Validates each setting individually and returns the map unchanged.
      *
      * @throws ConfigException for the first that is wrong
      */

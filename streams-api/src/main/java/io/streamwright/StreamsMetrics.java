@@ -48,11 +48,7 @@ public interface StreamsMetrics {
     /** Adds a sensor without any metric; add some to it. The same name gives the same sensor within one thread. */
     Sensor addSensor(String name, Sensor.RecordingLevel recordingLevel);
 
-    /**
-     * Adds a sensor without any metric, which records for others too.
-     *
-     * @param parents record what it records
-     */
+    /** Adds a sensor without metrics, whose values are also recorded by its parents. */
     Sensor addSensor(String name, Sensor.RecordingLevel recordingLevel, Sensor... parents);
 
     /** Removes a sensor with its metrics. */

@@ -16,7 +16,7 @@ public interface TaskMetadata {
     /** Returns the partitions that it reads. */
     Set<TopicPartition> topicPartitions();
 
-    /** Returns by partition the offset before which everything is committed; a partition that was never committed is missing. */
+    /** Returns the committed offset of each input partition that has one. */
     Map<TopicPartition, Long> committedOffsets();
 
     /** Returns by partition the end of what is committed on the log. */

@@ -44,9 +44,8 @@ public class Topology {
     }
 
     /**
-     * Creates a topology without nodes that has settings of its own (KIP-591).
+     * Creates an empty topology with its own settings, which also apply at run time (KIP-591).
      *
-     * @param topologyConfigs what counts for this topology, also when it runs
      * @throws org.apache.kafka.common.config.ConfigException if the processor wrapper that they name cannot be made
      */
     public Topology(TopologyConfig topologyConfigs) {
@@ -344,20 +343,15 @@ public class Topology {
     }
 
     /**
-     * Adds a store of which every instance of the application keeps a full copy: what a processor makes of all partitions of a topic.
+     * Adds a global store, which a processor on every instance populates from all partitions of a topic.
      *
-     * <p>The topic is read from its start, committed records only, before the first record of a task is processed; then the store
-     * follows the topic. Every processor may read it by its name without being connected to it. The processor that keeps it runs outside
-     * of all tasks and transactions: it forwards nothing and has no stream time and no punctuations.
+     * <p>The topic's committed records are loaded from the beginning before any task starts, and the store is then kept
+     * up to date. Any processor can read it by name without being connected. The updating processor runs outside tasks
+     * and transactions, so it cannot forward and has no stream time or punctuations. A null timestamp extractor or
+     * deserializer selects the configured default.
      *
-     * @param storeBuilder makes the store; logging is switched off, as the topic is the store's changelog
-     * @param sourceName the name of the node that reads the topic
-     * @param timestampExtractor gives each record its time; null: as configured
-     * @param keyDeserializer null: the one of the configured default key serde
-     * @param valueDeserializer null: the one of the configured default value serde
-     * @param topic the topic; no other source may read it
-     * @param processorName the name of the processor that keeps the store
-     * @param stateUpdateSupplier returns a new processor at each call, which writes the store; it also runs when the store is restored
+     * @param storeBuilder its logging is disabled, as the topic is the changelog
+     * @param stateUpdateSupplier returns a new processor on each call, which updates the store, also during restore
      * @throws TopologyException if a name is taken, or if another source reads the topic
      * @throws IllegalArgumentException if the supplier returns the same processor twice
      */
@@ -400,18 +394,13 @@ public class Topology {
     }
 
     /**
-     * Adds a store of the tasks that holds what a processor makes of a topic, which is also the store's changelog (KIP-813). Processors
-     * that are connected to the store may read it; only the one that keeps it may write.
+     * Adds a partitioned, read-only store whose source topic is also its changelog (KIP-813). Connected processors can
+     * read it; only the updating processor can write. The topic is read from the beginning. A null timestamp extractor
+     * or deserializer selects the configured default.
      *
-     * @param storeBuilder makes the store; logging is switched off
-     * @param sourceName the name of the node that reads the topic, from its start
-     * @param timestampExtractor gives each record its time; null: as configured
-     * @param keyDeserializer null: the one of the configured default key serde
-     * @param valueDeserializer null: the one of the configured default value serde
-     * @param topic the topic; no other source may read it
-     * @param processorName the name of the processor that keeps the store
-     * @param stateUpdateSupplier returns a new processor at each call, which writes the store and no other; it also runs when the store
-     *     is restored
+     * @param storeBuilder its logging is disabled
+     * @param stateUpdateSupplier returns a new processor on each call, which updates only this store, also during
+     *     restore
      * @throws TopologyException if a name is taken, or if another source reads the topic
      * @throws IllegalArgumentException if the supplier returns the same processor twice
      */

@@ -19,10 +19,10 @@ public interface TopologyDescription {
 
     /** A connected part of the topology: what one task runs. */
     interface Subtopology {
-        /** Returns the number of the part, as in task ids. */
+        /** Returns the sub-topology's id, as used in task ids. */
         int id();
 
-        /** Returns all nodes of the part; those with the most nodes behind them come first. */
+        /** Returns the nodes, those with the most descendants first. */
         Set<Node> nodes();
     }
 
@@ -34,7 +34,7 @@ public interface TopologyDescription {
         /** Returns the processor that keeps the store up to date. */
         Processor processor();
 
-        /** Returns the number of the part, counted together with the sub-topologies. */
+        /** Returns the id, drawn from the same sequence as sub-topology ids. */
         int id();
     }
 

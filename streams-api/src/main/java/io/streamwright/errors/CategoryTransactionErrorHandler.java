@@ -47,7 +47,7 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
 
     private final Map<ErrorCategory, Rule> rules;
 
-    /** Makes a handler with the rules by default. */
+    /** Creates a handler with the default rules. */
     public CategoryTransactionErrorHandler() {
         this(rulesByDefault());
     }

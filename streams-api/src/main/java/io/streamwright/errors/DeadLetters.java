@@ -11,10 +11,8 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the dead letters of the built-in handlers, as Kafka Streams makes them (KIP-1034). Immutable.
- *
- * <p>A dead letter is the input record as it was read: its key, value, timestamp and headers, and behind these headers with what
- * happened and where, as texts.
+ * Creates the built-in handlers' dead letters in the Kafka Streams format (KIP-1034): the raw input record, with string
+ * headers appended that describe the error and its location.
  */
 final class DeadLetters {
 

@@ -12,7 +12,7 @@ public class DefaultProductionExceptionHandler implements ProductionExceptionHan
 
     private DeadLetters deadLetters = DeadLetters.NONE;
 
-    /** Makes a handler that makes no dead letters until it is configured. */
+    /** Creates a handler, which produces no dead letters until it is configured. */
     public DefaultProductionExceptionHandler() {}
 
     @Override

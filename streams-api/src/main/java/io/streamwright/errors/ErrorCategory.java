@@ -42,12 +42,7 @@ public enum ErrorCategory {
      */
     INVALID_CONFIGURATION;
 
-    /**
-     * Makes the exception as which an error of this category is shared with the application.
-     *
-     * @param message what happened, and what to do
-     * @param cause the error; null if there is none
-     */
+    /** Creates the exception that reports this category to the application. The cause may be null. */
     public ApiException exception(String message, @Nullable Throwable cause) {
         return switch (this) {
             case PRODUCER_RETRIABLE -> new ProducerRetriableTransactionException(message, cause);

@@ -1,6 +1,6 @@
 package io.streamwright.errors;
 
-/** A partition of a store that is not here: ask its owner, or correct the number (KIP-216). */
+/** Indicates that the requested store partition does not exist or is not on this instance (KIP-216). */
 public class InvalidStateStorePartitionException extends InvalidStateStoreException {
 
     private static final long serialVersionUID = 1L;

@@ -1,6 +1,6 @@
 package io.streamwright.errors;
 
-/** A directory that another process or worker holds. */
+/** Indicates that a directory is locked by another process or worker. */
 public class LockException extends StreamsException {
 
     private static final long serialVersionUID = 1L;

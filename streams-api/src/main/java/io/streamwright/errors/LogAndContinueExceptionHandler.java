@@ -18,7 +18,7 @@ public class LogAndContinueExceptionHandler implements DeserializationExceptionH
 
     private DeadLetters deadLetters = DeadLetters.NONE;
 
-    /** Makes a handler that makes no dead letters until it is configured. */
+    /** Creates a handler, which produces no dead letters until it is configured. */
     public LogAndContinueExceptionHandler() {}
 
     @Override

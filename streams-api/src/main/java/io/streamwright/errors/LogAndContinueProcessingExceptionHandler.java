@@ -19,7 +19,7 @@ public class LogAndContinueProcessingExceptionHandler implements ProcessingExcep
 
     private DeadLetters deadLetters = DeadLetters.NONE;
 
-    /** Makes a handler that makes no dead letters until it is configured. */
+    /** Creates a handler, which produces no dead letters until it is configured. */
     public LogAndContinueProcessingExceptionHandler() {}
 
     @Override

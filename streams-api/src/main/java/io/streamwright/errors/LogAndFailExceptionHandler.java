@@ -18,7 +18,7 @@ public class LogAndFailExceptionHandler implements DeserializationExceptionHandl
 
     private DeadLetters deadLetters = DeadLetters.NONE;
 
-    /** Makes a handler that makes no dead letters until it is configured. */
+    /** Creates a handler, which produces no dead letters until it is configured. */
     public LogAndFailExceptionHandler() {}
 
     @Override

@@ -66,9 +66,9 @@ public interface ProductionExceptionHandler extends Configurable {
 
     /** Which of a record's two serializers failed. */
     enum SerializationExceptionOrigin {
-        /** That of the key. */
+        /** The key serializer. */
         KEY,
-        /** That of the value. */
+        /** The value serializer. */
         VALUE
     }
 

@@ -211,7 +211,7 @@ final class StandardErrorCategories {
                 InvalidTxnTimeoutException.class);
     }
 
-    /** Collects rows. What an API cannot raise is unknown if it does raise it, and so application-recoverable. */
+    /** Collects rows. An error from an API that is not expected to raise it is application-recoverable. */
     private static final class Table {
         final ImmutableMap.Builder<String, Row> rows = ImmutableMap.builder();
 

@@ -11,17 +11,14 @@ public class StateStoreRestoringException extends StreamsRebalancingException {
     private final long missingOffsets;
 
     /**
-     * Says what happened.
-     *
-     * @param message names the store and how far it is
-     * @param missingOffsets how many changelog offsets the stores of the task miss
+     * Creates an exception with the given message and the number of changelog offsets that the task has yet to restore.
      */
     public StateStoreRestoringException(String message, long missingOffsets) {
         super(message);
         this.missingOffsets = missingOffsets;
     }
 
-    /** Returns how many changelog offsets the stores of the task missed when it was asked; 0 if that was not known yet. */
+    /** Returns how many changelog offsets the task had yet to restore at the time of the query; 0 if unknown. */
     public long missingOffsets() {
         return missingOffsets;
     }

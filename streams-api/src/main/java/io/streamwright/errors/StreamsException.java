@@ -5,11 +5,7 @@ import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Anything that goes wrong while a topology is built or runs.
- *
- * <p>Owner: the worker thread that throws it; later readers see what it set before.
- */
+/** The base class of errors in building or running a topology. Only the throwing thread should set the task id. */
 public class StreamsException extends KafkaException {
 
     private static final long serialVersionUID = 1L;

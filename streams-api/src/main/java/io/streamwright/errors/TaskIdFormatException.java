@@ -5,12 +5,12 @@ public class TaskIdFormatException extends StreamsException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says which text it was. */
+    /** Creates an exception for the given invalid task id. */
     public TaskIdFormatException(String text) {
         super(describe(text));
     }
 
-    /** Says which text it was, and why it cannot be read. */
+    /** Creates an exception for the given invalid task id and cause. */
     public TaskIdFormatException(String text, Throwable cause) {
         super(describe(text), cause);
     }

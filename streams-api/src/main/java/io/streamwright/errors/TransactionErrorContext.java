@@ -5,15 +5,14 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * An error of a task's transaction. Immutable.
+ * Describes a transaction error.
  *
- * @param taskId the task
- * @param category what the error means for the transaction
- * @param api which side of the transaction raised it
- * @param attempt which failure of the task in a row, with no commit in between, this is; from 1
- * @param offsets where the transaction began, and so where a rewind goes back to: of each input the first offset that is not
- *     committed
- * @param cause the error as it was raised, wrappers included
+ * @param taskId the failed task
+ * @param category the error's category
+ * @param api the API that raised the error
+ * @param attempt the number of consecutive failures since the last commit, from 1
+ * @param offsets the first uncommitted offset of each input partition, to which a rewind returns
+ * @param cause the error, including any wrappers
  */
 public record TransactionErrorContext(
         TaskId taskId,

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What is done about an error of a task's transaction: an action, and perhaps a wait before it. Immutable. */
+/** The response to a transaction error: an action and an optional backoff. Immutable. */
 public final class TransactionErrorResponse {
 
     /** What can be done about an error of a task's transaction, in the order of severity. */
@@ -36,7 +36,7 @@ public final class TransactionErrorResponse {
             };
         }
 
-        /** What heals a severe error heals a lighter one as well. */
+        /** Returns this action and all more severe ones, which recover from the same errors. */
         private static Set<Action> from(Action lightest) {
             return Collections.unmodifiableSet(EnumSet.range(lightest, SHUTDOWN_APPLICATION));
         }
@@ -96,7 +96,7 @@ public final class TransactionErrorResponse {
         }
     }
 
-    /** Returns what is done. */
+    /** Returns the action. */
     public Action action() {
         return action;
     }

@@ -5,12 +5,12 @@ public class UnknownTopologyException extends StreamsException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what happened, and which topology was asked for. */
+    /** Creates an exception with the given message and topology name. */
     public UnknownTopologyException(String message, String namedTopology) {
         super(message + ": there is no topology named " + namedTopology);
     }
 
-    /** Says what happened, what caused it, and which topology was asked for. */
+    /** Creates an exception with the given message, cause and topology name. */
     public UnknownTopologyException(String message, Throwable throwable, String namedTopology) {
         super(message + ": there is no topology named " + namedTopology, throwable);
     }
