@@ -98,7 +98,6 @@ public final class EventTime {
         inputs = new InputTimes(task, queues, plan, monitor.settings(), saved);
         sample = UpstreamSample.NONE;
         mayBeThrottled = outputs.keySet().stream()
-                .filter(plan::hasWatermark)
                 .flatMap(topic -> plan.writers(topic).stream())
                 .anyMatch(writer -> writer.task().equals(task) && plan.mayThrottle(writer));
         if (inputs.hasWatermarks()) {
@@ -146,9 +145,9 @@ public final class EventTime {
                 || (!transactionOpen && nowMs >= nextEmptyCommitMs && needsCommit());
     }
 
-    /** Offsets also move past transaction markers, which downstream tasks would take for unread input. */
+    /** Offsets also move past markers and aborted records, which other tasks would take for unread input. */
     private boolean needsCommit() {
-        return inputs.canAdvance() || (!outputs.isEmpty() && offsetSum() != savedOffsetSum);
+        return inputs.canAdvance() || ((!outputs.isEmpty() || inputs.hasWatermarks()) && offsetSum() != savedOffsetSum);
     }
 
     /** Notes that a transaction is open, whose commit will advance time. */

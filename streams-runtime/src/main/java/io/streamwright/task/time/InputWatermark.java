@@ -1,5 +1,6 @@
 package io.streamwright.task.time;
 
+import com.google.common.math.LongMath;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.UpstreamSample.WriterState;
@@ -98,11 +99,17 @@ final class InputWatermark {
     }
 
     private long slowestMs(List<WriterState> writers, int input) {
+        long newestInputMs =
+                writers.stream().mapToLong(WriterState::inputTimeMs).max().orElseThrow();
         long slowestMs = Long.MAX_VALUE;
         for (WriterState writer : writers) {
             Map.Entry<Long, long[]> idle = frontiers.floorEntry(writer.idleAtMs());
+            // A writer that filters or buffers its input is silent, but stays as far behind as that input is.
+            long behindMs =
+                    writer.hasRecentInput() ? LongMath.saturatedSubtract(newestInputMs, writer.inputTimeMs()) : 0;
             slowestMs = Math.min(
-                    slowestMs, idle == null ? writer.limitMs() : Math.max(writer.limitMs(), idle.getValue()[input]));
+                    slowestMs,
+                    idle == null ? writer.limitMs() : Math.max(writer.limitMs(), idle.getValue()[input] - behindMs));
         }
         return slowestMs;
     }

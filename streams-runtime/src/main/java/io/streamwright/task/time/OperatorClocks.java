@@ -38,6 +38,9 @@ public final class OperatorClocks {
     private boolean paused;
     private boolean inPass;
 
+    /** Whether the current or next pass only continues an emission. No other may start before that one is complete. */
+    private boolean resuming;
+
     /** Creates clocks that follow the records and never pause, as those of standby and global stores do. */
     public OperatorClocks(SubTopology subTopology) {
         subTopology.nodes().forEach(node -> nodes.put(node.name(), new Node(node)));
@@ -58,7 +61,7 @@ public final class OperatorClocks {
         return found == null ? OperatorClock.NONE : found.timeMs;
     }
 
-    /** Returns whether an operator has due results left. */
+    /** Returns whether an operator has due results left, or the clocks have yet to catch up after that. */
     public boolean isPaused() {
         return paused;
     }
@@ -73,6 +76,9 @@ public final class OperatorClocks {
         inPass = true;
         try {
             visitNodes.run();
+            boolean clocksAreBehind = resuming;
+            resuming = paused;
+            paused |= clocksAreBehind;
         } finally {
             inPass = false;
         }
@@ -89,6 +95,7 @@ public final class OperatorClocks {
     void rewind(SavedTimes saved) {
         committed = saved;
         paused = isPaused(saved);
+        resuming = paused;
         clocks.clear();
         for (Node node : nodes.values()) {
             node.clocks.clear();
@@ -158,7 +165,10 @@ public final class OperatorClocks {
             for (SharedClock clock : clocks) {
                 // A shared clock waits until the parents of all its operators have had their turn.
                 if (clock.lastUser == this) {
-                    clock.advance();
+                    if (!resuming) {
+                        clock.advance();
+                    }
+                    clock.listener.run();
                 }
             }
         }
@@ -209,12 +219,14 @@ public final class OperatorClocks {
                 timeMs = Math.max(timeMs, floorMs);
                 lastUser.floorMs = Math.max(NONE, Math.min(floorMs, earliestResult.applyAsLong(floorMs)));
             }
-            listener.run();
         }
 
         @Override
         public boolean mayEmit() {
-            paused = paused || !budget.getAsBoolean();
+            if (!paused && !budget.getAsBoolean()) {
+                paused = true;
+                resuming |= !inPass;
+            }
             return !paused;
         }
 

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,9 @@ public final class UpstreamMonitor {
 
     /** The records that all writers of a topic together may be ahead, if its readers buffer them in memory. */
     private static final long MAX_RECORDS_AHEAD = 200_000;
+
+    /** The unread offsets of such a topic. A restarted reader has to buffer them all before its first watermark. */
+    private static final long MAX_BACKLOG = 500_000;
 
     private final Blueprint topology;
     private final Supplier<List<PlannedTask>> tasks;
@@ -148,7 +152,7 @@ public final class UpstreamMonitor {
                     .map(writer -> tracker(writer).update(timeMs, positions, endOffsets, writers))
                     .toList();
             writers.put(topic, states);
-            throttled.addAll(tooFarAhead(current, topic, states));
+            throttled.addAll(tooFarAhead(current, topic, states, backlog(topic, positions, endOffsets)));
         }
         boolean changed =
                 !endOffsets.equals(latest.endOffsets()) || !limits(writers).equals(limits(latest.writers()));
@@ -172,7 +176,7 @@ public final class UpstreamMonitor {
         return trackers.computeIfAbsent(writer, any -> new WriterTracker(writer, settings.idleMs()));
     }
 
-    private List<TaskId> tooFarAhead(WatermarkPlan current, String topic, List<WriterState> states) {
+    private List<TaskId> tooFarAhead(WatermarkPlan current, String topic, List<WriterState> states, long backlog) {
         long slowestMs = states.stream()
                 .filter(state -> state.idleAtMs() == UpstreamSample.NEVER
                         || state.caughtUpAtMs() < latest.timeMs() - QUIET_SAMPLE_INTERVAL_MS)
@@ -181,9 +185,19 @@ public final class UpstreamMonitor {
                 .orElse(Long.MAX_VALUE);
         return current.writers(topic).stream()
                 .filter(writer -> tracker(writer).recordsAheadOf(slowestMs) > MAX_RECORDS_AHEAD / states.size()
-                        && current.mayThrottle(writer))
+                        || backlog > MAX_BACKLOG)
+                .filter(current::mayThrottle)
                 .map(WatermarkPlan.Writer::task)
                 .toList();
+    }
+
+    private static long backlog(
+            String topic, Map<TopicPartition, OffsetAndMetadata> positions, Map<TopicPartition, Long> endOffsets) {
+        return endOffsets.entrySet().stream()
+                .filter(end -> end.getKey().topic().equals(topic))
+                .mapToLong(end -> end.getValue()
+                        - Objects.requireNonNull(positions.get(end.getKey())).offset())
+                .sum();
     }
 
     private static Map<String, List<Long>> limits(Map<String, List<WriterState>> writers) {

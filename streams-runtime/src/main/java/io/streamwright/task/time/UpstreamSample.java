@@ -40,7 +40,16 @@ record UpstreamSample(
      * @param maxTimestamp the highest timestamp written
      * @param caughtUpAtMs the sample time up to which it has processed all source records that could reach it
      * @param idleAtMs the latest sample time after which it wrote nothing and was caught up for the idle time
+     * @param inputTimeMs the highest timestamp read
+     * @param hasRecentInput whether it has read input after {@code idleAtMs}
      */
     record WriterState(
-            TaskId task, long limitMs, long watermarkMs, long maxTimestamp, long caughtUpAtMs, long idleAtMs) {}
+            TaskId task,
+            long limitMs,
+            long watermarkMs,
+            long maxTimestamp,
+            long caughtUpAtMs,
+            long idleAtMs,
+            long inputTimeMs,
+            boolean hasRecentInput) {}
 }

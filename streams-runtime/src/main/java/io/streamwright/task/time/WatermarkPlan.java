@@ -106,8 +106,10 @@ final class WatermarkPlan {
 
     /** A task with several outputs or a repartitioned input is never throttled: the slowest writer might wait for it. */
     boolean mayThrottle(Writer writer) {
-        return flow(writer.task).outputTopics().size() == 1
-                && writer.inputs.stream().noneMatch(input -> writers.containsKey(input.topic()))
+        return hasWatermark(writer.topic)
+                && flow(writer.task).outputTopics().size() == 1
+                && writers.keySet().stream()
+                        .noneMatch(topic -> readers.get(topic).get(0).id().subtopology() == writer.task.subtopology())
                 && isBufferedInMemory(writer.topic);
     }
 

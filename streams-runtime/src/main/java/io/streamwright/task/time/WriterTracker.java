@@ -35,6 +35,8 @@ final class WriterTracker {
     private boolean paused;
     private long activity = -1;
     private long quietSinceMs;
+    private long lastOffsetSum = -1;
+    private long lastInputMs;
     private long caughtUpAtMs = UpstreamSample.NEVER;
     private @Nullable Target target;
 
@@ -73,6 +75,10 @@ final class WriterTracker {
             activity = newActivity;
             quietSinceMs = nowMs;
         }
+        if (offsetSum != lastOffsetSum) {
+            lastOffsetSum = offsetSum;
+            lastInputMs = nowMs;
+        }
         pursue(newTarget(nowMs, endOffsets, upstream), positions);
         long idleAtMs = caughtUpAtMs >= LongMath.saturatedAdd(quietSinceMs, idleMs)
                 ? caughtUpAtMs - idleMs
@@ -83,7 +89,9 @@ final class WriterTracker {
                 progress.watermarkMs(),
                 progress.maxTimestamp(),
                 caughtUpAtMs,
-                idleAtMs);
+                idleAtMs,
+                inputTimeMs,
+                lastInputMs > idleAtMs);
     }
 
     private Target newTarget(

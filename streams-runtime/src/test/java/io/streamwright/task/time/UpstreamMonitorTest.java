@@ -115,6 +115,29 @@ class UpstreamMonitorTest implements Clock {
     }
 
     @Test
+    void silentWriterWithLiveButOlderInput_holdsTimeAtThatInput() {
+        commit(0, 1, 900);
+        watermarkAfter(0);
+        var nothingWritten = new SavedTimes();
+        new OutputProgress(SHUFFLED.topic()).save(nothingWritten);
+        committed.put(source(1), new OffsetAndMetadata(5, new CommittedTime(300, Map.of(), nothingWritten).encode()));
+        endOffsets.put(source(1), 5L);
+
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(300);
+        assertThat(watermarkAfter(IDLE_MS)).as("its input has stopped").isEqualTo(900);
+    }
+
+    @Test
+    void backlogBeforeASuppression_throttlesAllWritersUntilItIsRead() {
+        endOffsets.put(SHUFFLED, 600_000L);
+        assertThat(monitor.latest(nowMs).throttled()).hasSize(2);
+
+        committed.put(SHUFFLED, new OffsetAndMetadata(200_000));
+
+        assertThat(monitor.latest(nowMs + IDLE_MS).throttled()).isEmpty();
+    }
+
+    @Test
     void newPartition_holdsTimeBackWithoutMovingItBackwards() {
         commit(0, 1, 900);
         commit(1, 1, 900);
