@@ -7,7 +7,6 @@ import io.streamwright.benchmarks.trial.Latency;
 import io.streamwright.benchmarks.trial.Throughput;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.examples.Console;
-import io.streamwright.transaction.Recovery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
