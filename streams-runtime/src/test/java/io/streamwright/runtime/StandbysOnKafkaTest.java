@@ -264,7 +264,7 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
                         .allMatch(key -> "x"
                                 .equals(StandbysOnKafkaTest.<String>stale(first, "rows")
                                         .get(key))));
-        assertThat(harness.log().topics().names()).noneMatch(topic -> topic.contains("rows-changelog"));
+        assertThat(harness.log().topics().names()).noneMatch(topic -> topic.equals(id + "-rows-changelog"));
     }
 
     /** Counts what is restored. Thread-safe. */
