@@ -355,6 +355,8 @@ final class NodeContext
     @Override
     public long currentStreamTimeMs() {
         requireTask("stream time");
-        return task.time().streamTime();
+        // User code may rely on stream time being at least the current record's timestamp, as in Kafka Streams.
+        boolean coversRecord = !node.time().isBuiltIn() && task.cursor().raw() != null;
+        return Math.max(task.time().streamTime(), coversRecord ? task.cursor().inputTimestamp() : -1);
     }
 }

@@ -9,8 +9,14 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Produced;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.Record;
 import io.streamwright.query.StateQueryRequest;
 import io.streamwright.query.VersionedKeyQuery;
 import io.streamwright.state.Stores;
@@ -22,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,6 +187,35 @@ class WatermarkTest {
                     }
                 }
             }
+        }
+    }
+
+    @Test
+    void backlog_breaksNeitherABoundedSuppressionNorAProcessorThatReadsStreamTime() throws InterruptedException {
+        try (var harness = new AppHarness(directory)) {
+            Orders orders = Orders.create(harness, 2);
+            orders.write(0, Orders.COUNT);
+            ProcessorSupplier<String, String, String, String> stamp = () -> new ContextualProcessor<>() {
+                @Override
+                public void process(Record<String, String> order) {
+                    context().forward(order.withTimestamp(context().currentStreamTimeMs()));
+                }
+            };
+            var builder = new StreamsBuilder();
+            builder.<String, String>stream(orders.in())
+                    .repartition()
+                    .process(stamp)
+                    .groupBy((order, customer) -> customer)
+                    .windowedBy(TimeWindows.ofSizeWithNoGrace(Orders.HOUR))
+                    .count()
+                    .suppress(Suppressed.untilWindowCloses(
+                            Suppressed.BufferConfig.maxRecords(20).shutDownWhenFull()))
+                    .toStream((window, count) -> window.toString())
+                    .to(orders.out(), Produced.valueSerde(Serdes.Long()));
+
+            harness.runToEnd(builder.build(), "watermark.idle.ms", "0");
+
+            assertThat(orders.counted()).isEqualTo(IN_CLOSED_HOURS);
         }
     }
 

@@ -181,6 +181,9 @@ public final class EventTime {
         if (clocks.isPaused() || inputs.canAdvance()) {
             advanceInputs();
             clocks.pass(visitNodes);
+            if (!clocks.isPaused()) {
+                advanceTaskTime();
+            }
             punctuationOwed = isPunctuationDue.test(taskTime.streamTime());
         } else {
             visitNodes.run();
@@ -201,6 +204,10 @@ public final class EventTime {
                 clocks.node(node.name()).setSourceFloor(inputs.floorMs(inputsOf(Set.of(node.name()))));
             }
         }
+    }
+
+    /** Follows the pass, or tables with a time to live would drop the results that it emits. */
+    private void advanceTaskTime() {
         taskTime.advance(inputs.streamTimeMs());
         long floorMs = inputs.floorMs(inputsOf(sources.values()));
         if (floorMs != Long.MAX_VALUE) {

@@ -106,7 +106,7 @@ public final class OperatorClocks {
     /** Event time at one node of the topology. */
     public final class Node {
         private final List<Node> parents;
-        private final boolean passesFloor;
+        private final boolean builtIn;
         private final List<SharedClock> clocks = new ArrayList<>();
 
         private @Nullable LongSupplier inputLead;
@@ -120,13 +120,18 @@ public final class OperatorClocks {
                     .filter(nodes::containsKey)
                     .map(OperatorClocks.this::node)
                     .toList();
-            this.passesFloor = !(node instanceof ProcessorNode processor)
+            this.builtIn = !(node instanceof ProcessorNode processor)
                     || processor.work().isBuiltIn();
         }
 
         /** Returns how much the node must subtract from a timestamp before it counts as stream time. */
         public long leadMs() {
             return paused || inPass ? FROZEN_LEAD_MS : inputLeadMs();
+        }
+
+        /** Returns false for a processor of the user. */
+        public boolean isBuiltIn() {
+            return builtIn;
         }
 
         private long inputLeadMs() {
@@ -161,7 +166,7 @@ public final class OperatorClocks {
             if (!inPass || paused || parents.isEmpty()) {
                 return;
             }
-            floorMs = passesFloor ? inputFloorMs() : OperatorClock.NONE;
+            floorMs = builtIn ? inputFloorMs() : OperatorClock.NONE;
             for (SharedClock clock : clocks) {
                 // A shared clock waits until the parents of all its operators have had their turn.
                 if (clock.lastUser == this) {

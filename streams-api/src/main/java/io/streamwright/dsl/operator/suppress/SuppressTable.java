@@ -149,6 +149,10 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     }
 
     private boolean isTooFull(TimeOrderedBuffer<K, V> waiting) {
+        if (!rule.limits.emitsEarly() && clock().timeMs() < waiting.streamTimeMs()) {
+            // Failing would repeat at every restart, because time advances only after the backlog is read.
+            return false;
+        }
         return waiting.records() > rule.limits.maxRecords() || waiting.bytes() > rule.limits.maxBytes();
     }
 
