@@ -48,8 +48,7 @@ public final class StoreSerdes<K, V> {
      *
      * @throws ConfigException if it was given none and there is no default
      */
-    @SuppressWarnings(
-            "unchecked") // Default serdes of the wrong type fail with a clear message when used.
+    @SuppressWarnings("unchecked") // Default serdes of the wrong type fail with a clear message when used.
     public static <K, V> StoreSerdes<K, V> of(StoreSpec<?> spec, String topic, StateStoreContext context) {
         String store = spec.name();
         Part<K> keys = Part.of(

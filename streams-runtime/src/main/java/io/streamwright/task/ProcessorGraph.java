@@ -185,8 +185,7 @@ final class ProcessorGraph {
                     faults);
         }
 
-        @SuppressWarnings(
-                "unchecked") // the graph is untyped; types are checked when the topology is built
+        @SuppressWarnings("unchecked") // the graph is untyped; types are checked when the topology is built
         private static @Nullable StreamPartitioner<@Nullable Object, @Nullable Object> partitioner(SinkNode node) {
             if (node.partitioner() == null && node.keySerializer() instanceof PartitionKeySerializer part) {
                 return new PartKeyPartitioner(part);

@@ -12,8 +12,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 public final class TaskFailure extends StreamsException {
     private static final long serialVersionUID = 1L;
 
-    private final transient List<ProducerRecord<byte[], byte[]>>
-            deadLetters; // not Serializable
+    private final transient List<ProducerRecord<byte[], byte[]>> deadLetters; // not Serializable
 
     TaskFailure(TaskId task, String where, Throwable error) {
         super(message(task, where, error), cause(error));

@@ -14,8 +14,7 @@ public final class RowsOf {
      * Returns a table's store, or its header-less view if it supports headers. Rows written through that view have only
      * the headers that their serializer adds.
      */
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"
-    }) // as in getStateStore, the caller knows the type
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // as in getStateStore, the caller knows the type
     public static <S extends StateStore> S table(ProcessingContext context, String store) {
         return (S) withoutHeaders(context.getStateStore(store));
     }

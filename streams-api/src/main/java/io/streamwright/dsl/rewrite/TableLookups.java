@@ -34,8 +34,7 @@ public final class TableLookups {
      *
      * @throws IllegalStateException if the node is not a table, or is neither materialized nor derived from tables
      */
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"
-    }) // types were checked at the DSL call
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // types were checked at the DSL call
     public <L extends TableLookup<?, ?>> L of(int table) {
         return (L) lookup(table);
     }

@@ -22,8 +22,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 final class HeaderAnswers {
     private HeaderAnswers() {}
 
-    @SuppressWarnings(
-            "unchecked") // A key of the wrong type fails in the serializer and yields STORE_EXCEPTION.
+    @SuppressWarnings("unchecked") // A key of the wrong type fails in the serializer and yields STORE_EXCEPTION.
     static QueryResult<?> record(StateStore store, TimestampedKeyWithHeadersQuery<?, ?> query) {
         if (!(store instanceof TimestampedKeyValueStoreWithHeaders<?, ?> entries)) {
             return QueryResult.forUnknownQueryType(query, store);

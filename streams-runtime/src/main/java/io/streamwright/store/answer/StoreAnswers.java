@@ -107,8 +107,7 @@ public final class StoreAnswers {
         }
     }
 
-    @SuppressWarnings(
-            "unchecked") // A key of the wrong type fails in the serializer and yields STORE_EXCEPTION.
+    @SuppressWarnings("unchecked") // A key of the wrong type fails in the serializer and yields STORE_EXCEPTION.
     private static QueryResult<?> value(StateStore store, KeyQuery<?, ?> query) {
         if (!(store instanceof ReadOnlyKeyValueStore<?, ?> entries)) {
             return QueryResult.forUnknownQueryType(query, store);

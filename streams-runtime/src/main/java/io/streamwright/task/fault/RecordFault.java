@@ -12,8 +12,7 @@ public final class RecordFault extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String where;
-    private final transient List<ProducerRecord<byte[], byte[]>>
-            deadLetters; // not Serializable
+    private final transient List<ProducerRecord<byte[], byte[]>> deadLetters; // not Serializable
 
     RecordFault(String message, String where, Exception cause, List<ProducerRecord<byte[], byte[]>> deadLetters) {
         super(message, cause);

@@ -50,7 +50,8 @@ final class RandomStreams {
         Set<Trait> traits = Sets.union(one.traits, other.traits);
         // With one partition the driver has no watermarks, so a path without a repartition overtakes one with it.
         if (traits.contains(Trait.REKEYED)
-                && workload.partitions() == 1 && ( traits.contains(Trait.MERGED) || !one.name.equals(other.name))) {
+                && workload.partitions() == 1
+                && (traits.contains(Trait.MERGED) || !one.name.equals(other.name))) {
             return false;
         }
         return !traits.contains(Trait.JOINED)

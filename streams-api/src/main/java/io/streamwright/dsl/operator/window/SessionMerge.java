@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record SessionMerge<K, A>(Initializer<@Nullable A> initial, Merger<? super K, @Nullable A> merger) {
 
     /** Uses the user's initializer and merger. */
-    @SuppressWarnings({"unchecked", "NullAway"
-    }) // a merger must accept null if it or the initializer returns null
+    @SuppressWarnings({"unchecked", "NullAway"}) // a merger must accept null if it or the initializer returns null
     public static <K, A> SessionMerge<K, A> aggregating(Initializer<A> initializer, Merger<? super K, A> merger) {
         return new SessionMerge<>((Initializer<@Nullable A>) initializer, (Merger<? super K, @Nullable A>) merger);
     }
