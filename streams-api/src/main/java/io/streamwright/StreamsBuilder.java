@@ -2,7 +2,7 @@ package io.streamwright;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.dsl.Program;
+import io.streamwright.dsl.DslBuilder;
 import io.streamwright.dsl.rewrite.Optimization;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.kstream.Consumed;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Use only on the thread that builds the topology.
  */
 public class StreamsBuilder {
-    private final Program program = new Program();
+    private final DslBuilder program = new DslBuilder();
     private final @Nullable TopologyConfig config;
 
     /** Creates an empty builder. */

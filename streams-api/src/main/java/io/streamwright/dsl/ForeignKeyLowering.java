@@ -1,16 +1,16 @@
 package io.streamwright.dsl;
 
 import io.streamwright.DslStoreFormat;
-import io.streamwright.dsl.operator.foreignkey.Answer;
-import io.streamwright.dsl.operator.foreignkey.AnswerDeserializer;
-import io.streamwright.dsl.operator.foreignkey.AnswerSerializer;
-import io.streamwright.dsl.operator.foreignkey.AnswerSubscribers;
-import io.streamwright.dsl.operator.foreignkey.AnswerSubscription;
 import io.streamwright.dsl.operator.foreignkey.JoinSerdes;
 import io.streamwright.dsl.operator.foreignkey.KeepSubscription;
-import io.streamwright.dsl.operator.foreignkey.ResolveAnswer;
+import io.streamwright.dsl.operator.foreignkey.NotifySubscribers;
+import io.streamwright.dsl.operator.foreignkey.ResolveResponse;
+import io.streamwright.dsl.operator.foreignkey.RespondToSubscription;
+import io.streamwright.dsl.operator.foreignkey.ResponseDeserializer;
+import io.streamwright.dsl.operator.foreignkey.ResponseSerializer;
 import io.streamwright.dsl.operator.foreignkey.SentSubscriptions;
 import io.streamwright.dsl.operator.foreignkey.Subscribe;
+import io.streamwright.dsl.operator.foreignkey.SubscriptionResponse;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
 import io.streamwright.dsl.operator.foreignkey.TopicPartitioners;
 import io.streamwright.dsl.operator.join.TableLookup;
@@ -114,11 +114,11 @@ final class ForeignKeyLowering {
                 StoredSupplier.of(KeepSubscription.<Object>in(names.store(), serdes), subscriptions),
                 List.of(node.names().registration().source()));
         graph.addProcessor(
-                names.one(), AnswerSubscription.<Object, Object, Object>from(right, serdes), List.of(names.keep()));
+                names.one(), RespondToSubscription.<Object, Object, Object>from(right, serdes), List.of(names.keep()));
         graph.connect(names.one(), right.stores());
         graph.addProcessor(
                 names.all(),
-                StoredSupplier.of(AnswerSubscribers.<Object, Object, Object>in(names.store(), serdes), subscriptions),
+                StoredSupplier.of(NotifySubscribers.<Object, Object, Object>in(names.store(), serdes), subscriptions),
                 List.of(plan.node(node.right()).name()));
     }
 
@@ -148,13 +148,13 @@ final class ForeignKeyLowering {
         copartition(names.source(), node.left());
         graph.addProcessor(
                 names.resolve(),
-                ResolveAnswer.with(
-                        new ResolveAnswer.Relation<>(relation.type().keepsLeft(), foreignKey(), joiner()),
+                ResolveResponse.with(
+                        new ResolveResponse.Relation<>(relation.type().keepsLeft(), foreignKey(), joiner()),
                         left,
                         leftRetention,
                         serdes,
                         sent,
-                        new ResolveAnswer.Children(names.result(), registration.sink())),
+                        new ResolveResponse.Children(names.result(), registration.sink())),
                 List.of(names.source()));
         graph.connect(names.resolve(), left.stores());
         graph.addUnshownParent(registration.sink(), names.resolve());
@@ -184,12 +184,12 @@ final class ForeignKeyLowering {
         graph.copartition(sources);
     }
 
-    private static <T> Serializer<Answer<T>> answerSerializer(@Nullable Serde<T> values) {
-        return new AnswerSerializer<>(values == null ? null : values.serializer());
+    private static <T> Serializer<SubscriptionResponse<T>> answerSerializer(@Nullable Serde<T> values) {
+        return new ResponseSerializer<>(values == null ? null : values.serializer());
     }
 
-    private static <T> Deserializer<Answer<T>> answerDeserializer(@Nullable Serde<T> values) {
-        return new AnswerDeserializer<>(values == null ? null : values.deserializer());
+    private static <T> Deserializer<SubscriptionResponse<T>> answerDeserializer(@Nullable Serde<T> values) {
+        return new ResponseDeserializer<>(values == null ? null : values.deserializer());
     }
 
     @SuppressWarnings("unchecked") // types were checked at the DSL call

@@ -3,7 +3,7 @@ package io.streamwright.dsl;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.join.JoinType;
-import io.streamwright.dsl.operator.streamjoin.JoinReach;
+import io.streamwright.dsl.operator.streamjoin.JoinBounds;
 import io.streamwright.dsl.operator.streamjoin.KeepRecords;
 import io.streamwright.dsl.operator.streamjoin.StreamJoinWork;
 import io.streamwright.dsl.plan.Effect;
@@ -28,13 +28,13 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
     private final PlanRecorder recorder;
     private final PlannedStream<K, V1> left;
     private final PlannedStream<K, V2> right;
-    private final JoinReach reach;
+    private final JoinBounds reach;
     private final StreamJoinedSettings<K, V1, V2> settings;
 
     private PlannedStreamJoin(
             PlannedStream<K, V1> left,
             PlannedStream<K, V2> right,
-            JoinReach reach,
+            JoinBounds reach,
             StreamJoinedSettings<K, V1, V2> settings) {
         this.recorder = left.recorder();
         this.left = left;
@@ -61,7 +61,7 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
             throw new IllegalArgumentException("stream " + left.name()
                     + " can be joined only with a stream of the same StreamsBuilder, not with " + otherStream);
         }
-        JoinReach reach = new JoinReach(type, requireNonNull(windows, "windows"));
+        JoinBounds reach = new JoinBounds(type, requireNonNull(windows, "windows"));
         StreamJoinedSettings<K, V1, V2> settings =
                 new StreamJoinedSettings<>(requireNonNull(streamJoined, "stream joined"), windows);
         return new PlannedStreamJoin<>(left, right, reach, settings);

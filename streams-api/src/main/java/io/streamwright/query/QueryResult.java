@@ -9,12 +9,12 @@ public interface QueryResult<R> {
 
     /** Creates a successful result, whose value may be null. */
     static <R> QueryResult<R> forResult(@Nullable R result) {
-        return new GivenAnswer<>(result);
+        return new SucceededQueryResult<>(result);
     }
 
     /** Creates a failed result. */
     static <R> QueryResult<R> forFailure(FailureReason failureReason, String failureMessage) {
-        return new GivenRefusal<>(failureReason, failureMessage);
+        return new FailedQueryResult<>(failureReason, failureMessage);
     }
 
     /** Creates a failed result for a query type that the store does not support. */

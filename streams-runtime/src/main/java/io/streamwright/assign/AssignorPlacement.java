@@ -100,9 +100,9 @@ public final class AssignorPlacement implements TaskPlacement {
         Map<String, Set<TaskId>> active = new HashMap<>();
         Map<String, Set<TaskId>> standby = new HashMap<>();
         if (answer.isWhole()) {
-            Map<ProcessId, TaskShare> shares = answer.shares();
+            Map<ProcessId, ProcessTasks> shares = answer.shares();
             descriptions.forEach((member, description) -> {
-                TaskShare share = shares.get(description.id());
+                ProcessTasks share = shares.get(description.id());
                 Set<TaskId> runs = share == null ? Set.of() : share.active();
                 active.put(member, runs);
                 standby.put(member, share == null ? Set.of() : share.standbys());

@@ -93,7 +93,7 @@ public final class GroupFormat {
      *
      * @param program the topology fingerprint that the member reported
      */
-    public static byte[] write(MemberPart part, String program) {
+    public static byte[] write(MemberAssignment part, String program) {
         return written(out -> {
             write(out, part.active());
             write(out, part.standby());
@@ -117,9 +117,9 @@ public final class GroupFormat {
      * @return empty if it was computed for another topology, as when a restarted static member gets its old assignment
      * @throws SerializationException if it is malformed
      */
-    public static Optional<MemberPart> readPart(byte[] bytes, String program) {
+    public static Optional<MemberAssignment> readPart(byte[] bytes, String program) {
         return read(bytes, (version, in) -> {
-            MemberPart part = new MemberPart(
+            MemberAssignment part = new MemberAssignment(
                     readTasks(in),
                     readTasks(in),
                     readByHost(in),

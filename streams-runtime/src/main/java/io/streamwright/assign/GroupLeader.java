@@ -41,7 +41,7 @@ public final class GroupLeader {
      * Creates a leader.
      *
      * @param matching supplies the topics that matched the source patterns when the target assignment was computed
-     * @param program this instance's topology fingerprint; see {@link SharedProgram}
+     * @param program this instance's topology fingerprint; see {@link TopologyAgreement}
      */
     public GroupLeader(TaskPlacement placement, Supplier<Set<String>> matching, Clock clock, String program) {
         this.placement = placement;
@@ -56,8 +56,8 @@ public final class GroupLeader {
     }
 
     /** Returns the assignments for the given subscriptions. Both maps are keyed by member id. */
-    public Map<String, MemberPart> lead(Map<String, MemberState> members) {
-        Set<String> strangers = SharedProgram.strangers(members, program);
+    public Map<String, MemberAssignment> lead(Map<String, MemberState> members) {
+        Set<String> strangers = TopologyAgreement.strangers(members, program);
         if (strangers.isEmpty()) {
             return share(members);
         }
@@ -67,22 +67,23 @@ public final class GroupLeader {
         boolean leadsItsOwn = alike.values().stream()
                 .anyMatch(state -> state.instance().program().equals(program));
         // A rejected leader does not know the others' tasks, so they keep theirs until one of them leads.
-        Map<String, MemberPart> parts = new HashMap<>(leadsItsOwn ? share(alike) : unchanged(alike));
-        strangers.forEach(stranger -> parts.put(stranger, MemberPart.refused(REFUSAL)));
+        Map<String, MemberAssignment> parts = new HashMap<>(leadsItsOwn ? share(alike) : unchanged(alike));
+        strangers.forEach(stranger -> parts.put(stranger, MemberAssignment.refused(REFUSAL)));
         return parts;
     }
 
-    private static Map<String, MemberPart> unchanged(Map<String, MemberState> members) {
+    private static Map<String, MemberAssignment> unchanged(Map<String, MemberState> members) {
         Map<TaskId, String> holders = holders(members);
-        Map<String, MemberPart> parts = new HashMap<>();
+        Map<String, MemberAssignment> parts = new HashMap<>();
         withoutDoubles(members, holders)
                 .forEach((member, state) -> parts.put(
                         member,
-                        new MemberPart(state.held(), Set.of(), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), "")));
+                        new MemberAssignment(
+                                state.held(), Set.of(), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), "")));
         return parts;
     }
 
-    private Map<String, MemberPart> share(Map<String, MemberState> members) {
+    private Map<String, MemberAssignment> share(Map<String, MemberState> members) {
         Map<TaskId, String> holders = holders(members);
         Placement placed = placement.place(withoutDoubles(members, holders));
         Map<String, Set<TaskId>> active = new TreeMap<>();
@@ -119,10 +120,10 @@ public final class GroupLeader {
                 .findFirst()
                 .orElse("");
         Map<String, Duration> nextRounds = nextRounds(placed, standby);
-        Map<String, MemberPart> parts = new HashMap<>();
+        Map<String, MemberAssignment> parts = new HashMap<>();
         active.forEach((member, tasks) -> parts.put(
                 member,
-                new MemberPart(
+                new MemberAssignment(
                         tasks,
                         standby.getOrDefault(member, Set.of()),
                         activeByHost,

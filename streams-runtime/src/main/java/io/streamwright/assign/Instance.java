@@ -10,7 +10,7 @@ import java.util.UUID;
  * @param host {@code application.server} as {@code host:port}; empty if not set
  * @param rack {@code client.rack}; empty if not set
  * @param tags the {@code client.tag.} settings
- * @param program the topology fingerprint (see {@link SharedProgram}); empty if not reported
+ * @param program the topology fingerprint (see {@link TopologyAgreement}); empty if not reported
  */
 public record Instance(UUID process, int workers, String host, String rack, Map<String, String> tags, String program) {
     public Instance {

@@ -20,7 +20,7 @@ public final class PartitionChanges {
      *
      * @throws TopologyException naming the topic and the stores that depend on it
      */
-    public static void requireSafe(AppPlan running, TopicCatalog now) {
+    public static void requireSafe(TaskLayout running, TopicCatalog now) {
         running.inputPartitions(part -> !part.stores().isEmpty()).forEach((topic, before) -> {
             int count = now.partitionCount(topic).orElse(before);
             if (count != before) {
@@ -39,7 +39,7 @@ public final class PartitionChanges {
                 }));
     }
 
-    private static Set<String> storesBehind(AppPlan plan, String topic) {
+    private static Set<String> storesBehind(TaskLayout plan, String topic) {
         return plan.tasks().stream()
                 .filter(task -> task.inputs().containsKey(new TopicPartition(topic, 0)))
                 .flatMap(task -> task.subTopology().stores().stream())

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  * <p>An invalid result is kept so that the assignor can be notified before it is rejected.
  */
 public final class TaskDistribution {
-    private final SortedMap<ProcessId, TaskShare> shares;
+    private final SortedMap<ProcessId, ProcessTasks> shares;
     private final Optional<Instant> followUp;
     private final AssignmentError error;
     private final Optional<String> fault;
 
     private TaskDistribution(
-            SortedMap<ProcessId, TaskShare> shares,
+            SortedMap<ProcessId, ProcessTasks> shares,
             Optional<Instant> followUp,
             AssignmentError error,
             Optional<String> fault) {
@@ -60,11 +60,11 @@ public final class TaskDistribution {
         ApplicationState application = new DescribedApplication(tasks, processes, configs);
         TaskAssignment answer = ask(assignor, application);
         AssignmentError error = TaskAssignmentUtils.validateTaskAssignment(application, answer);
-        SortedMap<ProcessId, TaskShare> shares = new TreeMap<>();
+        SortedMap<ProcessId, ProcessTasks> shares = new TreeMap<>();
         for (KafkaStreamsAssignment assignment : answer.assignment()) {
-            TaskShare share = new TaskShare(
+            ProcessTasks share = new ProcessTasks(
                     ids(assignment, AssignedTask.Type.ACTIVE), ids(assignment, AssignedTask.Type.STANDBY));
-            TaskShare other = shares.put(assignment.processId(), share);
+            ProcessTasks other = shares.put(assignment.processId(), share);
             if (other != null) {
                 throw new TaskAssignmentException(
                         nameOf(assignor) + " assigns tasks to process " + assignment.processId() + " twice: " + other
@@ -211,7 +211,7 @@ public final class TaskDistribution {
      *
      * @throws TaskAssignmentException if the assignment is invalid or incomplete
      */
-    public SortedMap<ProcessId, TaskShare> shares() {
+    public SortedMap<ProcessId, ProcessTasks> shares() {
         requireWhole();
         return shares;
     }

@@ -26,10 +26,10 @@ public final class TaskInfos {
     public static Map<TaskId, TaskInfo> of(
             Blueprint program,
             String applicationId,
-            Collection<PlannedTask> tasks,
+            Collection<TaskSpec> tasks,
             Function<TopicPartition, Optional<Set<String>>> racks) {
         Map<TaskId, TaskInfo> infos = new TreeMap<>();
-        for (PlannedTask task : tasks) {
+        for (TaskSpec task : tasks) {
             Set<TopicPartition> changelogs = changelogs(program, applicationId, task);
             Set<TopicPartition> all = new LinkedHashSet<>(task.inputs().keySet());
             all.addAll(changelogs);
@@ -47,7 +47,7 @@ public final class TaskInfos {
     }
 
     /** A source that serves as changelog may have fewer partitions than there are tasks. */
-    private static Set<TopicPartition> changelogs(Blueprint program, String applicationId, PlannedTask task) {
+    private static Set<TopicPartition> changelogs(Blueprint program, String applicationId, TaskSpec task) {
         Set<TopicPartition> changelogs = new LinkedHashSet<>();
         for (String name : task.subTopology().stores()) {
             StoreNode store = program.stores().get(name);

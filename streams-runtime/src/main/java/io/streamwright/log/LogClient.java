@@ -54,7 +54,7 @@ public interface LogClient extends AutoCloseable {
      * @throws org.apache.kafka.common.errors.GroupMaxSizeReachedException as for {@link #join(MemberOptions)}
      */
     default GroupMembership join(MemberOptions options, GroupParticipant participant) {
-        LoneRounds alone = new LoneRounds(join(options), participant);
+        SingleMemberRebalances alone = new SingleMemberRebalances(join(options), participant);
         try {
             alone.requestRound();
         } catch (Throwable failure) {

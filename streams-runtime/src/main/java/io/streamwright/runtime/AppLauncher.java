@@ -2,17 +2,17 @@ package io.streamwright.runtime;
 
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
-import io.streamwright.assign.AppPlan;
-import io.streamwright.assign.AppPlanner;
 import io.streamwright.assign.AssignorPlacement;
 import io.streamwright.assign.GroupLeader;
 import io.streamwright.assign.Instance;
 import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.MemberState;
-import io.streamwright.assign.SharedProgram;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskInfos;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskPlacement;
+import io.streamwright.assign.TopologyAgreement;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.MemberOptions;
@@ -25,8 +25,8 @@ import io.streamwright.processor.assignment.TaskTopicPartition;
 import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.disk.AbandonedState;
 import io.streamwright.runtime.disk.StateDirectory;
-import io.streamwright.runtime.group.GroupSeat;
-import io.streamwright.runtime.group.SharedPlan;
+import io.streamwright.runtime.group.LayoutTracker;
+import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
 import io.streamwright.runtime.standby.LocalState;
 import io.streamwright.runtime.standby.StandbySupport;
@@ -90,7 +90,7 @@ final class AppLauncher {
                 settings.workers().errors(),
                 support.clock(),
                 () -> support.lifecycle().state().isRunningOrRebalancing());
-        SharedPlan plan = calls.make("look up the topics", () -> plan(log));
+        LayoutTracker plan = calls.make("look up the topics", () -> plan(log));
         var deployment = new DeploymentCheck(program, plan.current(), config, log.forBookkeeping(), support.clock());
         calls.make("check the deployment", deployment::verify).log();
         var sampler = new BlockingCalls(settings.workers().namePrefix() + "-watermarks");
@@ -119,7 +119,7 @@ final class AppLauncher {
                 () -> log.hasSharedGroups() ? logged(infos(plan)) : Set.of(),
                 task -> positionsOnDisk(task, opener));
         AbandonedState abandoned = abandoned(localState);
-        GroupSeat seat =
+        RebalanceParticipant seat =
                 seat(app, plan, localState, abandoned, () -> calls.run("record the deployment", deployment::record));
         app.seat(seat);
         // Before joining, because topics created later would trigger another rebalance.
@@ -159,16 +159,17 @@ final class AppLauncher {
         app.startLoops();
     }
 
-    private SharedPlan plan(LogClient log) {
-        return new SharedPlan(
+    private LayoutTracker plan(LogClient log) {
+        return new LayoutTracker(
                 new Subscription(program, settings.applicationId()),
                 log.topics(),
-                known -> AppPlanner.plan(program, settings.applicationId(), known, InternalTopicSettings.of(config)),
+                known ->
+                        LayoutResolver.plan(program, settings.applicationId(), known, InternalTopicSettings.of(config)),
                 support.localTasks()::planned);
     }
 
     private void watchTopics(
-            RunningApp app, GroupSeat seat, SharedPlan plan, TopicSetup topics, Duration metadataMaxAge) {
+            RunningApp app, RebalanceParticipant seat, LayoutTracker plan, TopicSetup topics, Duration metadataMaxAge) {
         boolean isRemote = app.log().topics().areMadeByOthers();
         if (!isRemote && plan.patterns().isEmpty()) {
             return; // a topic of the embedded log keeps its partitions
@@ -204,9 +205,9 @@ final class AppLauncher {
                 localState::changed);
     }
 
-    private GroupSeat seat(
+    private RebalanceParticipant seat(
             RunningApp app,
-            SharedPlan plan,
+            LayoutTracker plan,
             LocalState localState,
             AbandonedState abandoned,
             Runnable beforeTasksOpen) {
@@ -219,8 +220,8 @@ final class AppLauncher {
                 host,
                 rack(),
                 config.getClientTags(),
-                SharedProgram.markOf(program));
-        return new GroupSeat(
+                TopologyAgreement.markOf(program));
+        return new RebalanceParticipant(
                 settings.applicationId(),
                 (generation, held, present, stop) -> new MemberState(
                         instance.with(app.wantedWorkers(instance.workers())),
@@ -244,7 +245,7 @@ final class AppLauncher {
                 support.clock());
     }
 
-    private TaskPlacement placement(SharedPlan plan, LogClient log) {
+    private TaskPlacement placement(LayoutTracker plan, LogClient log) {
         boolean racksCount = !config.getString(StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_CONFIG)
                 .equals(StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_NONE);
         return new AssignorPlacement(
@@ -257,11 +258,11 @@ final class AppLauncher {
                 (changelogs, sources) -> ChangelogEnds.of(log.topics(), settings.applicationId(), changelogs, sources));
     }
 
-    private Map<TaskId, TaskInfo> infos(SharedPlan plan) {
+    private Map<TaskId, TaskInfo> infos(LayoutTracker plan) {
         return TaskInfos.of(program, settings.applicationId(), plan.tasks().values(), partition -> Optional.empty());
     }
 
-    private Map<TaskId, TaskInfo> withRacks(SharedPlan plan, LogClient log) {
+    private Map<TaskId, TaskInfo> withRacks(LayoutTracker plan, LogClient log) {
         Set<TopicPartition> partitions = infos(plan).values().stream()
                 .flatMap(task -> task.topicPartitions().stream())
                 .map(TaskTopicPartition::topicPartition)
@@ -270,7 +271,7 @@ final class AppLauncher {
                 program, settings.applicationId(), plan.tasks().values(), ReplicaRacks.of(log.topics(), partitions));
     }
 
-    private Function<TaskId, StandbyTask> opener(SharedPlan plan, TaskFactory factory) {
+    private Function<TaskId, StandbyTask> opener(LayoutTracker plan, TaskFactory factory) {
         return id -> factory.createStandby(
                 Objects.requireNonNull(plan.tasks().get(id), () -> "the program has no task " + id), support);
     }
@@ -289,7 +290,7 @@ final class AppLauncher {
     }
 
     private Standbys standbys(
-            LogClient log, GroupSeat seat, LocalState localState, Function<TaskId, StandbyTask> opener) {
+            LogClient log, RebalanceParticipant seat, LocalState localState, Function<TaskId, StandbyTask> opener) {
         String name = settings.workers().namePrefix() + "-standby";
         return new Standbys(
                 name,
@@ -310,7 +311,7 @@ final class AppLauncher {
                 support.lifecycle()::workerJoining);
     }
 
-    private MemberOptions member(SharedPlan plan) {
+    private MemberOptions member(LayoutTracker plan) {
         Set<String> topics = plan.tasks().values().stream()
                 .flatMap(task -> task.inputs().keySet().stream())
                 .map(TopicPartition::topic)
@@ -329,7 +330,7 @@ final class AppLauncher {
                 .orElse("");
     }
 
-    private Optional<GlobalFactory.Opened> globals(RunningApp app, AppPlan plan) {
+    private Optional<GlobalFactory.Opened> globals(RunningApp app, TaskLayout plan) {
         Optional<GlobalFactory.Opened> globals =
                 new GlobalFactory(program, settings).open(plan.globalInputs(), app.log(), support, restoreReports);
         globals.ifPresent(opened -> {

@@ -5,7 +5,7 @@ import io.streamwright.runtime.reading.RunLoop;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the loops to the application's exception handler and state. */
-record LoopSupervisor(FailureJudge judge, Lifecycle lifecycle) implements RunLoop.Supervisor {
+record LoopSupervisor(FailurePolicy judge, Lifecycle lifecycle) implements RunLoop.Supervisor {
 
     static LoopSupervisor of(WorkerSupport support) {
         return new LoopSupervisor(support.judge(), support.lifecycle());

@@ -12,7 +12,7 @@ import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.query.StateQueryRequest;
 import io.streamwright.query.StateQueryResult;
-import io.streamwright.runtime.query.AppStanding;
+import io.streamwright.runtime.query.AppStatus;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.query.MetadataQueries;
 import io.streamwright.runtime.query.StoreQueries;
@@ -244,7 +244,7 @@ public abstract class QueryableApp {
     }
 
     /** Exposes the application's state to queries. */
-    private final class Standing implements AppStanding {
+    private final class Standing implements AppStatus {
         private final String applicationId;
 
         Standing(String applicationId) {

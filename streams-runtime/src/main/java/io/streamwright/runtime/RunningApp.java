@@ -4,7 +4,7 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.LoopThread;
-import io.streamwright.runtime.group.GroupSeat;
+import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.query.WorkerTasks;
 import io.streamwright.runtime.standby.Standbys;
 import io.streamwright.task.GlobalTask;
@@ -25,7 +25,7 @@ final class RunningApp {
     /** Stop the background threads, before anything else is closed. */
     private final List<Runnable> backgroundStops = new CopyOnWriteArrayList<>();
     // Volatile: set once by the starting thread.
-    private volatile @Nullable GroupSeat seat;
+    private volatile @Nullable RebalanceParticipant seat;
     private volatile @Nullable GroupMembership membership;
     private volatile @Nullable ProgressMeter meter;
     private volatile @Nullable WorkerPool workers;
@@ -43,13 +43,13 @@ final class RunningApp {
         return log;
     }
 
-    void seat(GroupSeat made) {
+    void seat(RebalanceParticipant made) {
         seat = made;
     }
 
     /** Asks all instances to shut down, through a rebalance. */
     void stopAll(String reason) {
-        GroupSeat taken = seat;
+        RebalanceParticipant taken = seat;
         GroupMembership joined = membership;
         if (taken != null && joined != null) {
             taken.requestStop(reason);
@@ -162,7 +162,7 @@ final class RunningApp {
         WorkerPool pool = workers;
         GlobalLoop loop = globalLoop;
         Standbys copies = standbys;
-        GroupSeat taken = seat;
+        RebalanceParticipant taken = seat;
         return (pool != null && pool.hasCurrentThread())
                 || (taken != null && taken.isAskedByThisThread())
                 || (loop != null && loop.isCurrent())
@@ -204,7 +204,7 @@ final class RunningApp {
             steps.add(stores::close); // here, as no loop that may read them is left
         }
         GroupMembership joined = membership;
-        GroupSeat taken = seat;
+        RebalanceParticipant taken = seat;
         if (joined != null && taken != null) {
             taken.awaitStopTold(STOP_LIMIT);
             steps.add(keepsPlace ? joined::suspend : joined::close);

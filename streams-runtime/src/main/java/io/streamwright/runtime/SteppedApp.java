@@ -3,9 +3,9 @@ package io.streamwright.runtime;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
 import io.streamwright.Topology;
-import io.streamwright.assign.AppPlan;
-import io.streamwright.assign.AppPlanner;
 import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.LayoutResolver;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
@@ -62,8 +62,8 @@ public final class SteppedApp {
         this.settings = byHand(RuntimeSettings.of(this.config), stateDirectory);
         this.log = log;
         this.clock = clock;
-        ProgramCheck.check(program, settings);
-        ProgramCheck.checkNames(topology, this.config);
+        TopologyCheck.check(program, settings);
+        TopologyCheck.checkNames(topology, this.config);
         this.metrics = new AppMetrics(settings.applicationId(), config.metricConfig(), List.of());
     }
 
@@ -104,7 +104,8 @@ public final class SteppedApp {
             throw new IllegalStateException("application " + settings.applicationId() + " runs already");
         }
         TopicSetup topics = new TopicSetup(log.topics(), true, 1);
-        AppPlan plan = AppPlanner.plan(program, settings.applicationId(), topics, InternalTopicSettings.of(config));
+        TaskLayout plan =
+                LayoutResolver.plan(program, settings.applicationId(), topics, InternalTopicSettings.of(config));
         GroupMembership membership = log.join(settings.applicationId());
         try {
             topics.createMissing(plan.internalTopics());
@@ -300,7 +301,7 @@ public final class SteppedApp {
     }
 
     /** Collects failures for {@link SteppedApp#takeFailure}. */
-    private final class Keeper implements FailureJudge {
+    private final class Keeper implements FailurePolicy {
         @Override
         public StreamThreadExceptionResponse judge(RuntimeException newFailure) {
             shutDown(newFailure);

@@ -107,8 +107,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         this.logProvider = logProvider;
         this.settings = RuntimeSettings.of(this.config);
         this.lifecycle = new Lifecycle(settings.applicationId(), this::release, board::signal);
-        ProgramCheck.check(program, settings);
-        ProgramCheck.checkNames(topology, this.config);
+        TopologyCheck.check(program, settings);
+        TopologyCheck.checkNames(topology, this.config);
         this.metrics = settings.metrics(config);
         metrics.addClientGauge("state", "The state of the application", () -> state().name());
         metrics.addClientGauge("application-id", "The id of the application", settings::applicationId);
@@ -145,7 +145,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         running = app;
         TransactionErrorHandler given = transactionHandler;
         RuntimeSettings effective = given == null ? settings : settings.with(given);
-        ProgramJudge judge = new ProgramJudge(settings.applicationId(), () -> handler, this::shutDown, app::stopAll);
+        UncaughtExceptionPolicy judge =
+                new UncaughtExceptionPolicy(settings.applicationId(), () -> handler, this::shutDown, app::stopAll);
         WorkerSupport support = new WorkerSupport(
                 lifecycle, board, localTasks(), judge, clock, effective.workers(), metrics, this::isPaused);
         new AppLauncher(program, config, effective, support, reports()).launch(app);

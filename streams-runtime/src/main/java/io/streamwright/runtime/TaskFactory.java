@@ -1,7 +1,7 @@
 package io.streamwright.runtime;
 
 import io.streamwright.AutoOffsetReset;
-import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.WriterLoad;
@@ -93,7 +93,7 @@ final class TaskFactory {
      *
      * @param events posts log responses to the worker's mailbox
      */
-    Task create(PlannedTask planned, TaskInput input, Consumer<TransactionEvent> events, WorkerSupport support) {
+    Task create(TaskSpec planned, TaskInput input, Consumer<TransactionEvent> events, WorkerSupport support) {
         TaskId id = planned.id();
         TransactionResources resources = new TransactionResources(
                 id,
@@ -123,11 +123,11 @@ final class TaskFactory {
      *
      * @throws io.streamwright.errors.LockException if the stores are already open elsewhere
      */
-    StandbyTask createStandby(PlannedTask planned, WorkerSupport support) {
+    StandbyTask createStandby(TaskSpec planned, WorkerSupport support) {
         return new StandbyTask(definition(planned), environment(planned, support), taskSettings);
     }
 
-    private WriterLoad writerLoad(PlannedTask planned) {
+    private WriterLoad writerLoad(TaskSpec planned) {
         Set<String> sinkTopics = new HashSet<>();
         boolean hasDynamicTopics = false;
         for (TopologyNode node : planned.subTopology().nodes()) {
@@ -149,7 +149,7 @@ final class TaskFactory {
         return new WriterLoad(writers, sinkTopics, changelogs, hasDynamicTopics);
     }
 
-    private TaskDefinition definition(PlannedTask planned) {
+    private TaskDefinition definition(TaskSpec planned) {
         return new TaskDefinition(
                 planned.subTopology(),
                 planned.inputs(),
@@ -160,7 +160,7 @@ final class TaskFactory {
                 input -> offsetHistory.requireNeverCommitted(Set.of(input)));
     }
 
-    private TaskEnvironment environment(PlannedTask planned, WorkerSupport support) {
+    private TaskEnvironment environment(TaskSpec planned, WorkerSupport support) {
         return new TaskEnvironment(
                 settings.applicationId(),
                 planned.id(),
@@ -187,7 +187,7 @@ final class TaskFactory {
                 settings.workers().purgeIntervalMs());
     }
 
-    private List<TaskStore> stores(PlannedTask planned) {
+    private List<TaskStore> stores(TaskSpec planned) {
         List<TaskStore> stores = new ArrayList<>();
         for (String name : planned.subTopology().stores()) {
             StoreNode node = program.stores().get(name);
@@ -205,7 +205,7 @@ final class TaskFactory {
         return stores;
     }
 
-    private Map<String, String> restoredThrough(PlannedTask planned) {
+    private Map<String, String> restoredThrough(TaskSpec planned) {
         Map<String, String> keepers = new HashMap<>();
         for (String name : planned.subTopology().stores()) {
             StoreNode node = program.stores().get(name);
@@ -216,7 +216,7 @@ final class TaskFactory {
         return keepers;
     }
 
-    private Map<TopicPartition, AutoOffsetReset> offsetResets(PlannedTask planned) {
+    private Map<TopicPartition, AutoOffsetReset> offsetResets(TaskSpec planned) {
         Map<TopicPartition, AutoOffsetReset> resets = new HashMap<>();
         planned.inputs()
                 .forEach((partition, source) -> planned.subTopology().nodes().stream()

@@ -1,7 +1,7 @@
 package io.streamwright.runtime;
 
 import com.google.common.collect.Lists;
-import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.log.FetchedRecords;
@@ -68,12 +68,12 @@ final class Worker {
     private final WorkerSupport support;
     private final RunLoop loop;
     private final Mailbox<WorkerMessage> mailbox;
-    private final Map<TaskId, PlannedTask> share = new LinkedHashMap<>();
+    private final Map<TaskId, TaskSpec> share = new LinkedHashMap<>();
     private final Map<TaskId, ScheduledTask> tasks = new LinkedHashMap<>();
     /** Tasks that were taken from another worker and are not ready yet. */
     private final Set<TaskId> arriving = new HashSet<>();
     /** The recipients of outgoing tasks, in order. A task can be reassigned several times before it arrives. */
-    private final Map<TaskId, Deque<Consumer<PlannedTask>>> leaving = new HashMap<>();
+    private final Map<TaskId, Deque<Consumer<TaskSpec>>> leaving = new HashMap<>();
 
     private final CommitScheduler commits;
     private final Map<TopicPartition, ScheduledTask> byInput = new LinkedHashMap<>();
@@ -102,7 +102,7 @@ final class Worker {
     private volatile boolean closeRequested;
 
     /** Creates a worker. Its initial tasks, {@code first}, are created by {@link #start}. */
-    Worker(String name, List<PlannedTask> first, TaskFactory factory, LogReader reader, WorkerSupport support) {
+    Worker(String name, List<TaskSpec> first, TaskFactory factory, LogReader reader, WorkerSupport support) {
         this.name = name;
         first.forEach(task -> share.put(task.id(), task));
         this.factory = factory;
@@ -124,7 +124,7 @@ final class Worker {
     }
 
     /** Assigns a task, which must not be open elsewhere. Ignored if the worker is closing. Thread-safe. */
-    void take(PlannedTask task) {
+    void take(TaskSpec task) {
         mailbox.post(new WorkerMessage.Take(task));
     }
 
@@ -133,7 +133,7 @@ final class Worker {
      *
      * @param next receives the closed task, on the worker's thread
      */
-    void give(TaskId task, Consumer<PlannedTask> next) {
+    void give(TaskId task, Consumer<TaskSpec> next) {
         mailbox.post(new WorkerMessage.Give(task, next));
     }
 
@@ -205,7 +205,7 @@ final class Worker {
                 .toList());
     }
 
-    private void open(PlannedTask planned) {
+    private void open(TaskSpec planned) {
         TaskId id = planned.id();
         Task task = factory.create(
                 planned,
@@ -293,9 +293,9 @@ final class Worker {
     }
 
     private void passOn(TaskId id) {
-        Deque<Consumer<PlannedTask>> all = leaving.get(id);
-        Consumer<PlannedTask> next = all == null ? null : all.poll();
-        PlannedTask planned = share.remove(id);
+        Deque<Consumer<TaskSpec>> all = leaving.get(id);
+        Consumer<TaskSpec> next = all == null ? null : all.poll();
+        TaskSpec planned = share.remove(id);
         if (next == null || planned == null) {
             throw new IllegalStateException("worker " + name + " has no task " + id + " to pass on");
         }
@@ -314,7 +314,7 @@ final class Worker {
         arriving.remove(id);
     }
 
-    private PlannedTask planned(TaskId id) {
+    private TaskSpec planned(TaskId id) {
         return Objects.requireNonNull(share.get(id), () -> "worker " + name + " has no task " + id);
     }
 
@@ -502,7 +502,7 @@ final class Worker {
             if (closing) {
                 return; // the task is not open, so there is nothing to close
             }
-            PlannedTask planned = message.task();
+            TaskSpec planned = message.task();
             TaskId id = planned.id();
             share.put(id, planned);
             if (leaving.containsKey(id)) {

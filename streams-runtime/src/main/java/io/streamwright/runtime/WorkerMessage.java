@@ -1,6 +1,6 @@
 package io.streamwright.runtime;
 
-import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.TransactionEvent;
 import java.util.function.Consumer;
@@ -19,7 +19,7 @@ sealed interface WorkerMessage {
     }
 
     /** Assigns a task, which must not be open elsewhere, to the worker. */
-    record Take(PlannedTask task) implements WorkerMessage {
+    record Take(TaskSpec task) implements WorkerMessage {
         @Override
         public void match(Cases cases) {
             cases.take(this);
@@ -27,7 +27,7 @@ sealed interface WorkerMessage {
     }
 
     /** Asks the worker to commit and close a task, then hand it to {@code next} on the worker's thread. */
-    record Give(TaskId task, Consumer<PlannedTask> next) implements WorkerMessage {
+    record Give(TaskId task, Consumer<TaskSpec> next) implements WorkerMessage {
         @Override
         public void match(Cases cases) {
             cases.give(this);

@@ -1,10 +1,10 @@
 package io.streamwright.runtime;
 
 import com.google.common.collect.ImmutableList;
-import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.processor.TaskId;
-import io.streamwright.runtime.group.SharedPlan;
+import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.TaskHolder;
 import io.streamwright.runtime.query.WorkerTasks;
 import io.streamwright.runtime.standby.Standbys;
@@ -38,13 +38,13 @@ final class WorkerPool implements TaskHolder {
     private final String namePrefix;
     private final Function<String, Worker> maker;
     private final Lifecycle lifecycle;
-    private final SharedPlan plan;
+    private final LayoutTracker plan;
     private final Standbys standbys;
     private final Runnable onReleased;
     /** The current or destination worker of each task, including tasks being revoked. */
     private final Map<TaskId, Worker> homes = new HashMap<>();
     /** Each task with the inputs it had when it was assigned. */
-    private final Map<TaskId, PlannedTask> taken = new HashMap<>();
+    private final Map<TaskId, TaskSpec> taken = new HashMap<>();
     /** Revoked tasks that are still closing. */
     private final Set<TaskId> leaving = new HashSet<>();
     /** Closing tasks that this instance no longer owns. */
@@ -69,7 +69,7 @@ final class WorkerPool implements TaskHolder {
      * @param onReleased called when the last revoked task has closed, on a worker thread and outside the lock
      */
     WorkerPool(
-            SharedPlan plan,
+            LayoutTracker plan,
             WorkerSettings settings,
             Function<String, Worker> maker,
             Lifecycle lifecycle,
@@ -212,7 +212,7 @@ final class WorkerPool implements TaskHolder {
         lifecycle.moving(coming.stream().map(TaskId::toString).collect(Collectors.toUnmodifiableSet()));
         for (TaskId task : coming) {
             Worker home = idlest(workers, Map.of());
-            PlannedTask planned = planned(task);
+            TaskSpec planned = planned(task);
             homes.put(task, home);
             taken.put(task, planned);
             standbys.release(task, () -> home.take(planned));
@@ -235,7 +235,7 @@ final class WorkerPool implements TaskHolder {
     }
 
     /** Called by a worker after it has closed a revoked task. */
-    private void released(PlannedTask task) {
+    private void released(TaskSpec task) {
         boolean last;
         synchronized (this) {
             homes.remove(task.id());
@@ -253,11 +253,11 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
-    private PlannedTask planned(TaskId task) {
+    private TaskSpec planned(TaskId task) {
         return Objects.requireNonNull(plan.tasks().get(task), () -> "no task " + task);
     }
 
-    private PlannedTask taken(TaskId task) {
+    private TaskSpec taken(TaskId task) {
         return Objects.requireNonNull(taken.get(task), () -> "task " + task + " was not taken up");
     }
 

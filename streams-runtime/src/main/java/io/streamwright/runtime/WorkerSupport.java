@@ -15,7 +15,7 @@ record WorkerSupport(
         Lifecycle lifecycle,
         StatusBoard board,
         LocalTasks localTasks,
-        FailureJudge judge,
+        FailurePolicy judge,
         Clock clock,
         WorkerSettings settings,
         AppMetrics metrics,

@@ -1,7 +1,7 @@
 package io.streamwright.store;
 
 import io.streamwright.processor.TaskId;
-import io.streamwright.store.view.OpeningPlace;
+import io.streamwright.store.view.IteratorCallSite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +43,7 @@ final class OpenIterators {
     void add(MergedIterator iterator) {
         boolean noted = anyForgotten || openedAt.size() >= NOTED_FROM;
         open.add(iterator);
-        openedAt.add(noted ? OpeningPlace.find() : NOT_NOTED);
+        openedAt.add(noted ? IteratorCallSite.find() : NOT_NOTED);
     }
 
     void remove(MergedIterator iterator) {

@@ -4,7 +4,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.FlushLimits;
-import io.streamwright.store.view.RecordInWork;
+import io.streamwright.store.view.CurrentRecord;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -23,7 +23,7 @@ public record TaskStoresOptions(
         TaskId taskId,
         Path directory,
         List<TaskStore> stores,
-        RecordInWork current,
+        CurrentRecord current,
         StateStoreContext context,
         long memoryMaxBytes,
         FlushLimits flushLimits,
@@ -42,7 +42,7 @@ public record TaskStoresOptions(
             TaskId taskId,
             Path directory,
             List<TaskStore> stores,
-            RecordInWork current,
+            CurrentRecord current,
             StateStoreContext context,
             long memoryMaxBytes) {
         this(taskId, directory, stores, current, context, memoryMaxBytes, FlushLimits.DEFAULT, Clock.system());

@@ -8,7 +8,7 @@ import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.expiry.RowTime;
-import io.streamwright.store.view.RecordInWork;
+import io.streamwright.store.view.CurrentRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +48,7 @@ final class TimedRows extends TransactionalStore {
             ValueLayout values,
             Owner owner,
             CommittedStorage storage,
-            RecordInWork current,
+            CurrentRecord current,
             Supplier<Map<TopicPartition, Long>> consumed) {
         super(name, owner, storage.store(name), current, consumed);
         this.name = name;
@@ -69,7 +69,7 @@ final class TimedRows extends TransactionalStore {
             ValueLayout values,
             Owner owner,
             CommittedStorage storage,
-            RecordInWork current,
+            CurrentRecord current,
             Supplier<Map<TopicPartition, Long>> consumed) {
         TimedRows rows = new TimedRows(name, values, owner, storage, current, consumed);
         OptionalLong position = storage.position(name);

@@ -12,7 +12,7 @@ import io.streamwright.store.committed.CopiedEntries;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.recency.Recency;
-import io.streamwright.store.view.RecordInWork;
+import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.store.view.StoreBytes;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ public class TransactionalStore implements StoreBytes {
     private final Owner owner;
     private final CommittedStore committed;
 
-    private final RecordInWork current;
+    private final CurrentRecord current;
     private final Supplier<Map<TopicPartition, Long>> consumed;
     private final OpenIterators iterators;
     private final Prefetcher prefetcher;
@@ -67,7 +67,7 @@ public class TransactionalStore implements StoreBytes {
             String name,
             Owner owner,
             CommittedStore committed,
-            RecordInWork current,
+            CurrentRecord current,
             Supplier<Map<TopicPartition, Long>> consumed) {
         this.consumed = consumed;
         this.name = name;
@@ -378,7 +378,7 @@ public class TransactionalStore implements StoreBytes {
                 Owner owner,
                 CommittedStore committed,
                 int maxEntries,
-                RecordInWork current,
+                CurrentRecord current,
                 Supplier<Map<TopicPartition, Long>> consumed) {
             super(name, owner, committed, current, consumed);
             this.recency = new Recency(maxEntries);

@@ -10,8 +10,8 @@ import io.streamwright.query.Query;
 import io.streamwright.query.QueryConfig;
 import io.streamwright.query.QueryResult;
 import io.streamwright.state.StoreSpec;
-import io.streamwright.store.answer.StoreAnswers;
-import io.streamwright.store.answer.StoreStanding;
+import io.streamwright.store.query.QueryExecutor;
+import io.streamwright.store.query.StoreStatus;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.topology.StoredRow;
 import java.util.Map;
@@ -96,7 +96,7 @@ public abstract class TypedStore<K, V> implements StateStore {
     /** Runs a query on the current content, which inside a task includes uncommitted writes. */
     @Override
     public <R> QueryResult<R> query(Query<R> query, PositionBound positionBound, QueryConfig config) {
-        return StoreAnswers.answer(this, query, positionBound, config, standing());
+        return QueryExecutor.answer(this, query, positionBound, config, standing());
     }
 
     /** Returns the input offsets of the last commit. */
@@ -105,9 +105,9 @@ public abstract class TypedStore<K, V> implements StateStore {
         return standing().position();
     }
 
-    private StoreStanding standing() {
+    private StoreStatus standing() {
         Ground<K, V> current = ground();
-        return new StoreStanding(current.task, current.bytes.consumed());
+        return new StoreStatus(current.task, current.bytes.consumed());
     }
 
     /** Opens a standalone store. Does nothing for a store of a task. */

@@ -3,7 +3,7 @@ package io.streamwright.task;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
-import io.streamwright.store.view.RecordInWork;
+import io.streamwright.store.view.CurrentRecord;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owner: the task.
  */
-final class Cursor implements RecordInWork {
+final class Cursor implements CurrentRecord {
     /** Shared, so callers must copy it before keeping it. */
     private static final Headers NO_HEADERS = new RecordHeaders();
 

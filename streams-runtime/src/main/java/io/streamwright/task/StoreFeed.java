@@ -43,7 +43,7 @@ final class StoreFeed {
     StoreFeed(SubTopology part, TaskContext context, RecordHandlers handlers, TimestampExtractor defaultExtractor) {
         this.context = context;
         NoOutput output = new NoOutput(part.id());
-        this.faults = new RecordFaults(handlers.withoutLetters(), output, context.heldOutput());
+        this.faults = new RecordFaults(handlers.withoutDeadLetters(), output, context.heldOutput());
         this.graph = new ProcessorGraph(part, context, output, faults, defaultExtractor);
         this.source = graph.source(part.nodes().get(0).name());
     }

@@ -25,7 +25,7 @@ final class DriverApp implements AutoCloseable {
     /** One idle turn is not enough: a log response wakes the reader, whose next poll then returns nothing. */
     private static final int IDLE_TURNS = 2;
 
-    private final ProgramTopics topics;
+    private final InputTopics topics;
     private final DriverLog log;
     private final DriverClock clock;
     private final FaultyLog faults = new FaultyLog();
@@ -37,7 +37,7 @@ final class DriverApp implements AutoCloseable {
             Topology topology,
             StreamsConfig settings,
             Path stateDirectory,
-            ProgramTopics topics,
+            InputTopics topics,
             DriverLog log,
             DriverClock clock) {
         this.topics = topics;
@@ -48,7 +48,7 @@ final class DriverApp implements AutoCloseable {
 
     /** Creates an application with its own state directory, and starts it if its source topics exist. */
     static DriverApp open(
-            Topology topology, StreamsConfig settings, ProgramTopics topics, DriverLog log, DriverClock clock) {
+            Topology topology, StreamsConfig settings, InputTopics topics, DriverLog log, DriverClock clock) {
         Path directory = newDirectory(settings);
         DriverApp opened;
         try {

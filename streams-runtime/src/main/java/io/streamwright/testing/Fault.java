@@ -107,7 +107,7 @@ public final class Fault {
     }
 
     /** Counts a matching call and returns whether it triggers the fault. */
-    boolean strikes(MadeCall call) {
+    boolean strikes(Invocation call) {
         if (!point.isAt(call, this)) {
             return false;
         }

@@ -22,7 +22,7 @@ record FaultPoint(
         boolean afterEffect) {
 
     /** Returns whether the call passes all filters. */
-    boolean isAt(MadeCall made, Fault fault) {
+    boolean isAt(Invocation made, Fault fault) {
         return call == made.kind()
                 && (transactionalId == null || transactionalId.equals(made.transactionalId()))
                 && (topic == null || made.topics().contains(topic))

@@ -35,13 +35,13 @@ final class Faults {
     }
 
     /** Runs a call, applying faults before and after it. */
-    void run(MadeCall call, Runnable work) {
+    void run(Invocation call, Runnable work) {
         before(call);
         work.run();
         after(call);
     }
 
-    <T> T get(MadeCall call, Supplier<T> work) {
+    <T> T get(Invocation call, Supplier<T> work) {
         return get(call, work, lost -> {});
     }
 
@@ -50,7 +50,7 @@ final class Faults {
      *
      * @param lost disposes of the result if a fault fails the call after it took effect
      */
-    <T> T get(MadeCall call, Supplier<T> work, Consumer<? super T> lost) {
+    <T> T get(Invocation call, Supplier<T> work, Consumer<? super T> lost) {
         before(call);
         T result = work.get();
         try {
@@ -66,11 +66,11 @@ final class Faults {
         return result;
     }
 
-    void before(MadeCall call) {
+    void before(Invocation call) {
         apply(striking(call, false));
     }
 
-    void after(MadeCall call) {
+    void after(Invocation call) {
         apply(striking(call, true));
     }
 
@@ -86,7 +86,7 @@ final class Faults {
      *
      * @return a future of the injected exception, if any, which completes once no fault holds the call
      */
-    CompletableFuture<Optional<RuntimeException>> afterReply(MadeCall call) {
+    CompletableFuture<Optional<RuntimeException>> afterReply(Invocation call) {
         List<Fault> striking = striking(call, true);
         return CompletableFuture.allOf(striking.stream().map(Fault::released).toArray(CompletableFuture<?>[]::new))
                 .thenApply(ignored -> failureOf(striking));
@@ -101,7 +101,7 @@ final class Faults {
         }
     }
 
-    private List<Fault> striking(MadeCall call, boolean afterEffect) {
+    private List<Fault> striking(Invocation call, boolean afterEffect) {
         List<Fault> striking = new ArrayList<>();
         for (Fault fault : armed) {
             if (fault.isAfterEffect() == afterEffect && fault.strikes(call)) {

@@ -68,6 +68,6 @@ public final class FaultyLog implements LogProvider {
 
     @Override
     public LogClient open(String address, Map<String, ?> config) {
-        return wrap(faults.get(MadeCall.of(LogCall.OPEN_LOG), () -> log.open(address, config), LogClient::close));
+        return wrap(faults.get(Invocation.of(LogCall.OPEN_LOG), () -> log.open(address, config), LogClient::close));
     }
 }

@@ -46,14 +46,14 @@ final class FaultyLogClient implements LogClient {
 
     @Override
     public LogReader openReader(ReaderOptions options) {
-        return faults.get(MadeCall.of(LogCall.OPEN_READER), () -> new FaultyReader(log.openReader(options), faults));
+        return faults.get(Invocation.of(LogCall.OPEN_READER), () -> new FaultyReader(log.openReader(options), faults));
     }
 
     @Override
     public TransactionalWriter openWriter(WriterOptions options) {
         return new FaultyWriter(
                 faults.get(
-                        MadeCall.ofWriter(LogCall.OPEN_WRITER, options.transactionalId()),
+                        Invocation.ofWriter(LogCall.OPEN_WRITER, options.transactionalId()),
                         () -> log.openWriter(options),
                         TransactionalWriter::close),
                 faults);
@@ -70,7 +70,7 @@ final class FaultyLogClient implements LogClient {
     }
 
     private GroupMembership joined(Supplier<GroupMembership> join) {
-        return new FaultyMembership(faults.get(MadeCall.of(LogCall.JOIN), join, GroupMembership::close), faults);
+        return new FaultyMembership(faults.get(Invocation.of(LogCall.JOIN), join, GroupMembership::close), faults);
     }
 
     @Override
@@ -80,6 +80,6 @@ final class FaultyLogClient implements LogClient {
 
     @Override
     public void close() {
-        faults.run(MadeCall.of(LogCall.CLOSE_LOG), log::close);
+        faults.run(Invocation.of(LogCall.CLOSE_LOG), log::close);
     }
 }

@@ -32,11 +32,11 @@ record FaultyMembership(GroupMembership membership, Faults faults) implements Gr
 
     @Override
     public void suspend() {
-        faults.run(MadeCall.of(LogCall.LEAVE), membership::suspend);
+        faults.run(Invocation.of(LogCall.LEAVE), membership::suspend);
     }
 
     @Override
     public void close() {
-        faults.run(MadeCall.of(LogCall.LEAVE), membership::close);
+        faults.run(Invocation.of(LogCall.LEAVE), membership::close);
     }
 }

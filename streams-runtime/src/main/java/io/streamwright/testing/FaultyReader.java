@@ -56,10 +56,10 @@ final class FaultyReader implements LogReader {
         if (faults.isEmpty()) {
             return reader.poll(timeout);
         }
-        List<String> topics = MadeCall.topicsOf(reader.assignment());
+        List<String> topics = Invocation.topicsOf(reader.assignment());
         boolean restores = !topics.isEmpty() && topics.stream().allMatch(topic -> topic.endsWith(CHANGELOG));
         return faults.get(
-                MadeCall.onTopics(restores ? LogCall.RESTORE : LogCall.POLL, topics), () -> reader.poll(timeout));
+                Invocation.onTopics(restores ? LogCall.RESTORE : LogCall.POLL, topics), () -> reader.poll(timeout));
     }
 
     @Override
@@ -74,6 +74,6 @@ final class FaultyReader implements LogReader {
 
     @Override
     public void close() {
-        faults.run(MadeCall.of(LogCall.CLOSE_READER), reader::close);
+        faults.run(Invocation.of(LogCall.CLOSE_READER), reader::close);
     }
 }

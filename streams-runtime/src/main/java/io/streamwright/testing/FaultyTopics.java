@@ -29,35 +29,35 @@ final class FaultyTopics implements LogTopics {
 
     @Override
     public Set<String> names() {
-        return faults.get(MadeCall.of(LogCall.TOPIC_NAMES), topics::names);
+        return faults.get(Invocation.of(LogCall.TOPIC_NAMES), topics::names);
     }
 
     @Override
     public Optional<TopicSpec> describe(String topic) {
-        return faults.get(MadeCall.onTopics(LogCall.DESCRIBE_TOPIC, List.of(topic)), () -> topics.describe(topic));
+        return faults.get(Invocation.onTopics(LogCall.DESCRIBE_TOPIC, List.of(topic)), () -> topics.describe(topic));
     }
 
     @Override
     public void create(TopicSpec spec) {
-        faults.run(MadeCall.onTopics(LogCall.CREATE_TOPIC, List.of(spec.name())), () -> topics.create(spec));
+        faults.run(Invocation.onTopics(LogCall.CREATE_TOPIC, List.of(spec.name())), () -> topics.create(spec));
     }
 
     @Override
     public Map<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions) {
         return faults.get(
-                MadeCall.onPartitions(LogCall.START_OFFSETS, partitions), () -> topics.startOffsets(partitions));
+                Invocation.onPartitions(LogCall.START_OFFSETS, partitions), () -> topics.startOffsets(partitions));
     }
 
     @Override
     public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
         return faults.get(
-                MadeCall.onPartitions(LogCall.STABLE_OFFSETS, partitions), () -> topics.stableOffsets(partitions));
+                Invocation.onPartitions(LogCall.STABLE_OFFSETS, partitions), () -> topics.stableOffsets(partitions));
     }
 
     @Override
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
         return faults.get(
-                MadeCall.onPartitions(LogCall.STABLE_OFFSETS, partitions), () -> topics.endOffsets(partitions));
+                Invocation.onPartitions(LogCall.STABLE_OFFSETS, partitions), () -> topics.endOffsets(partitions));
     }
 
     @Override
@@ -84,7 +84,7 @@ final class FaultyTopics implements LogTopics {
     public Map<TopicPartition, OffsetAndMetadata> committedOffsets(
             String groupId, Collection<TopicPartition> partitions) {
         return faults.get(
-                MadeCall.onPartitions(LogCall.COMMITTED_OFFSETS, partitions),
+                Invocation.onPartitions(LogCall.COMMITTED_OFFSETS, partitions),
                 () -> topics.committedOffsets(groupId, partitions));
     }
 
@@ -121,7 +121,7 @@ final class FaultyTopics implements LogTopics {
     @Override
     public void deleteRecordsBefore(Map<TopicPartition, Long> offsets) {
         faults.run(
-                MadeCall.onPartitions(LogCall.DELETE_RECORDS, offsets.keySet()),
+                Invocation.onPartitions(LogCall.DELETE_RECORDS, offsets.keySet()),
                 () -> topics.deleteRecordsBefore(offsets));
     }
 }

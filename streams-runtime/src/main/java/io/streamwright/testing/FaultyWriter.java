@@ -68,7 +68,7 @@ final class FaultyWriter implements TransactionalWriter {
             throw new IllegalStateException(
                     "a transaction of " + transactionalId() + " is open: commit or abort it first");
         }
-        MadeCall call = MadeCall.ofWriter(LogCall.BEGIN, transactionalId());
+        Invocation call = Invocation.ofWriter(LogCall.BEGIN, transactionalId());
         faults.before(call);
         writer.begin();
         byRecord.clear();
@@ -107,7 +107,7 @@ final class FaultyWriter implements TransactionalWriter {
             return;
         }
         Set<Fault> asking = asking(partition, timestamp, key, value, headers);
-        MadeCall call = new MadeCall(LogCall.APPEND, transactionalId(), Set.of(partition.topic()), asking);
+        Invocation call = new Invocation(LogCall.APPEND, transactionalId(), Set.of(partition.topic()), asking);
         try {
             faults.before(call);
         } catch (RecordTooLargeException | UnknownTopicOrPartitionException refused) {
@@ -176,10 +176,10 @@ final class FaultyWriter implements TransactionalWriter {
     @Override
     public void addOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, GroupMembership membership) {
         checkWritable();
-        MadeCall call = new MadeCall(
+        Invocation call = new Invocation(
                 LogCall.ADD_OFFSETS,
                 transactionalId(),
-                Set.copyOf(MadeCall.topicsOf(offsets.keySet())),
+                Set.copyOf(Invocation.topicsOf(offsets.keySet())),
                 Set.copyOf(byRecord));
         failingIfStruck(() -> faults.before(call));
         // The log accepts only its own membership objects.
@@ -196,7 +196,7 @@ final class FaultyWriter implements TransactionalWriter {
         if (standing == Standing.COMMITTED_UNSEEN) {
             return CompletableFuture.failedFuture(fenced());
         }
-        MadeCall call = ending(LogCall.COMMIT);
+        Invocation call = ending(LogCall.COMMIT);
         try {
             faults.before(call);
         } catch (RuntimeException struck) {
@@ -212,7 +212,7 @@ final class FaultyWriter implements TransactionalWriter {
         if (standing == Standing.COMMITTED_UNSEEN) {
             return CompletableFuture.failedFuture(fenced());
         }
-        MadeCall call = ending(LogCall.ABORT);
+        Invocation call = ending(LogCall.ABORT);
         try {
             faults.before(call);
         } catch (RuntimeException struck) {
@@ -222,8 +222,8 @@ final class FaultyWriter implements TransactionalWriter {
         return end(call, writer::abort);
     }
 
-    private MadeCall ending(LogCall call) {
-        return new MadeCall(call, transactionalId(), Set.of(), byRecord);
+    private Invocation ending(LogCall call) {
+        return new Invocation(call, transactionalId(), Set.of(), byRecord);
     }
 
     /** After a failed abort, the transaction cannot commit. */
@@ -238,7 +238,7 @@ final class FaultyWriter implements TransactionalWriter {
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> end(
-            MadeCall call, Supplier<CompletableFuture<T>> request) {
+            Invocation call, Supplier<CompletableFuture<T>> request) {
         CompletableFuture<T> reply = request.get();
         CompletableFuture<T> shown = new CompletableFuture<>();
         Ending asked = new Ending(call.kind(), shown);
@@ -253,7 +253,8 @@ final class FaultyWriter implements TransactionalWriter {
         return shown;
     }
 
-    private <T extends @Nullable Object> void reply(MadeCall call, Ending asked, CompletableFuture<T> shown, T result) {
+    private <T extends @Nullable Object> void reply(
+            Invocation call, Ending asked, CompletableFuture<T> shown, T result) {
         var unused = faults.afterReply(call).whenComplete((struck, broken) -> {
             if (broken != null) {
                 shown.completeExceptionally(broken);
@@ -268,7 +269,7 @@ final class FaultyWriter implements TransactionalWriter {
 
     @Override
     public void close() {
-        faults.run(MadeCall.ofWriter(LogCall.CLOSE_WRITER, transactionalId()), writer::close);
+        faults.run(Invocation.ofWriter(LogCall.CLOSE_WRITER, transactionalId()), writer::close);
     }
 
     /** A requested commit or abort. */

@@ -50,7 +50,7 @@ public class TopologyTestDriver implements Closeable {
     private final DriverClock clock;
     private final DriverLog log;
     private final DriverApp app;
-    private final ProgramTopics topics;
+    private final InputTopics topics;
     private final DriverStores stores;
 
     /** Creates a driver with the default configuration, whose wall clock starts at the current time. */
@@ -93,7 +93,7 @@ public class TopologyTestDriver implements Closeable {
         StreamsConfig settings = new StreamsConfig(completed(config));
         clock = new DriverClock(initialWallClockTime.toEpochMilli());
         log = new DriverLog(clock);
-        topics = new ProgramTopics(topology.blueprint(), settings.getString(StreamsConfig.APPLICATION_ID_CONFIG));
+        topics = new InputTopics(topology.blueprint(), settings.getString(StreamsConfig.APPLICATION_ID_CONFIG));
         try {
             partitions.forEach(log::create);
             topics.named().stream().filter(topic -> !log.hasTopic(topic)).forEach(topic -> log.create(topic, 1));

@@ -112,7 +112,7 @@ class AssignorPlacementTest {
     }
 
     private Placement placement(Map<String, MemberState> members) {
-        AppPlan plan = AppPlanner.plan(program(), "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
+        TaskLayout plan = LayoutResolver.plan(program(), "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
         StreamsConfig config = new StreamsConfig(settings);
         return new AssignorPlacement(
                         AssignorPlacement.assignor(config),
@@ -243,7 +243,7 @@ class AssignorPlacementTest {
         StreamsBuilder builder = new StreamsBuilder();
         builder.table("in", Materialized.as("rows"));
         Blueprint program = builder.build(optimised()).blueprint();
-        AppPlan plan = AppPlanner.plan(program, "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
+        TaskLayout plan = LayoutResolver.plan(program, "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
 
         Map<TaskId, TaskInfo> infos = TaskInfos.of(
                 program, "app", plan.tasks(), partition -> Optional.of(Set.of("rack-" + partition.partition())));

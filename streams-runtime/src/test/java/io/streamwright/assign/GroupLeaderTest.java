@@ -63,7 +63,7 @@ final class GroupLeaderTest {
     private static boolean round(GroupLeader leader, Map<String, Set<TaskId>> held) {
         Map<String, MemberState> states = new HashMap<>();
         held.forEach((member, tasks) -> states.put(member, state(tasks)));
-        Map<String, MemberPart> parts = leader.lead(states);
+        Map<String, MemberAssignment> parts = leader.lead(states);
         Set<TaskId> given = new HashSet<>();
         parts.forEach((member, part) -> part.active().forEach(task -> {
             assertThat(given.add(task)).as("task %s is given once", task).isTrue();
@@ -87,7 +87,7 @@ final class GroupLeaderTest {
                 Clock.system(),
                 "mine");
 
-        Map<String, MemberPart> parts =
+        Map<String, MemberAssignment> parts =
                 leader.lead(Map.of("old", state(Set.of(TASKS.get(0))), "new", state(Set.of(TASKS.get(1)))));
 
         assertThat(parts.get("old").active()).isEmpty();
@@ -104,7 +104,7 @@ final class GroupLeaderTest {
         MemberState late = new MemberState(
                 new Instance(new UUID(1, 2), 1, "", "", Map.of()), 3, Set.of(TASKS.get(0)), Map.of(), "");
 
-        Map<String, MemberPart> parts = leader.lead(Map.of("late", late, "owner", state(Set.of(TASKS.get(0)))));
+        Map<String, MemberAssignment> parts = leader.lead(Map.of("late", late, "owner", state(Set.of(TASKS.get(0)))));
 
         assertThat(parts.get("owner").active()).containsExactlyInAnyOrderElementsOf(TASKS);
     }
@@ -129,7 +129,7 @@ final class GroupLeaderTest {
         MemberState reachable =
                 new MemberState(new Instance(new UUID(1, 2), 1, "here:80", "", Map.of()), 7, Set.of(), Map.of(), "");
 
-        Map<String, MemberPart> parts = leader.lead(Map.of("a", reachable));
+        Map<String, MemberAssignment> parts = leader.lead(Map.of("a", reachable));
 
         assertThat(parts.get("a").activeByHost()).isEqualTo(Map.of("here:80", Set.of(TASKS.get(0))));
     }
@@ -140,9 +140,9 @@ final class GroupLeaderTest {
         MemberState asking =
                 new MemberState(new Instance(new UUID(1, 2), 1, "", "", Map.of()), 7, Set.of(), Map.of(), "disk full");
 
-        Map<String, MemberPart> parts = leader.lead(Map.of("a", asking, "b", state(Set.of())));
+        Map<String, MemberAssignment> parts = leader.lead(Map.of("a", asking, "b", state(Set.of())));
 
-        assertThat(parts.values()).extracting(MemberPart::stop).containsOnly("disk full");
+        assertThat(parts.values()).extracting(MemberAssignment::stop).containsOnly("disk full");
     }
 
     @Example
@@ -165,7 +165,7 @@ final class GroupLeaderTest {
                 Set.of(TASKS.get(1), new TaskId(1, 0)),
                 Map.of(TASKS.get(2), 17L),
                 "why");
-        MemberPart part = new MemberPart(
+        MemberAssignment part = new MemberAssignment(
                 Set.of(TASKS.get(0)),
                 Set.of(TASKS.get(1)),
                 Map.of("host:1", Set.of(TASKS.get(0)), "host:2", Set.of()),
@@ -189,7 +189,7 @@ final class GroupLeaderTest {
     void newcomerWithAnotherProgram_isRefused_andTheOthersShareTheTasks() {
         GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
 
-        Map<String, MemberPart> parts = leader.lead(Map.of(
+        Map<String, MemberAssignment> parts = leader.lead(Map.of(
                 "at work", running("mine", 7, Set.copyOf(TASKS)),
                 "earlier version", running("", 7, Set.of()),
                 "newcomer", running("other", -1, Set.of())));
@@ -205,7 +205,7 @@ final class GroupLeaderTest {
     void leaderWithAnotherProgram_refusesItselfAndLeavesTheTasksWhereTheyAre() {
         GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS.subList(0, 1)), Set::of, Clock.system(), "mine");
 
-        Map<String, MemberPart> parts = leader.lead(
+        Map<String, MemberAssignment> parts = leader.lead(
                 Map.of("at work", running("other", 7, Set.copyOf(TASKS)), "leader", running("mine", -1, Set.of())));
 
         assertThat(parts.get("leader").refusal()).isNotEmpty();
@@ -234,7 +234,8 @@ final class GroupLeaderTest {
 
     @Example
     void partOfTheFirstVersion_saysNothingOfTopics() {
-        MemberPart part = new MemberPart(Set.of(), Set.of(), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), "");
+        MemberAssignment part =
+                new MemberAssignment(Set.of(), Set.of(), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), "");
         byte[] written = GroupFormat.write(part, "");
         byte[] first = Arrays.copyOf(written, written.length - Integer.BYTES - 2 * Short.BYTES);
         first[1] = 1;

@@ -131,8 +131,8 @@ class TaskDistributionTest {
         assertThat(answer.isWhole()).isTrue();
         assertThat(answer.followUp()).isEmpty();
         assertThat(answer.shares())
-                .isEqualTo(
-                        Map.of(A, new TaskShare(sorted(T00, T10), sorted()), B, new TaskShare(sorted(T01), sorted())));
+                .isEqualTo(Map.of(
+                        A, new ProcessTasks(sorted(T00, T10), sorted()), B, new ProcessTasks(sorted(T01), sorted())));
     }
 
     private static SortedSet<TaskId> sorted(TaskId... ids) {
@@ -156,7 +156,7 @@ class TaskDistributionTest {
         assertThat(answer.followUp()).contains(now.plusMillis(60_000));
     }
 
-    private static TaskShare share(TaskDistribution answer, ProcessId process) {
+    private static ProcessTasks share(TaskDistribution answer, ProcessId process) {
         return Optional.ofNullable(answer.shares().get(process)).orElseThrow();
     }
 

@@ -8,9 +8,9 @@ import com.google.common.collect.Maps;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
-import io.streamwright.assign.AppPlan;
-import io.streamwright.assign.AppPlanner;
 import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.LayoutResolver;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
@@ -397,7 +397,7 @@ final class DeploymentCheckTest {
 
     private DeploymentCheck check(Topology topology, LogClient log) {
         var config = new StreamsConfig(harness.settings("application.id", id));
-        AppPlan plan = AppPlanner.plan(
+        TaskLayout plan = LayoutResolver.plan(
                 topology.blueprint(), id, new TopicSetup(log.topics(), false, 1), InternalTopicSettings.of(config));
         return new DeploymentCheck(topology.blueprint(), plan, config, log, Clock.system());
     }

@@ -20,7 +20,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.kafka.DocumentedRights;
+import io.streamwright.log.kafka.DocumentedAcls;
 import io.streamwright.log.kafka.SecuredBroker;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.ResetPlan;
@@ -65,7 +65,7 @@ final class SecuredKafkaTest {
     @TempDir
     private Path directory;
 
-    private final List<AclBinding> rights = DocumentedRights.all();
+    private final List<AclBinding> rights = DocumentedAcls.all();
     private AppHarness harness;
     private int written;
 

@@ -9,7 +9,7 @@ import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.store.committed.FlushLimits;
-import io.streamwright.store.view.RecordInWork;
+import io.streamwright.store.view.CurrentRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +40,7 @@ final class TaskSetup {
     /** Headers of the record in work. */
     Headers headers = new RecordHeaders();
 
-    private final RecordInWork recordInWork = new RecordInWork() {
+    private final CurrentRecord recordInWork = new CurrentRecord() {
         @Override
         public long timestamp() {
             return timestamp;

@@ -14,8 +14,8 @@ import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
-import io.streamwright.store.view.Answer;
 import io.streamwright.store.view.Catchup;
+import io.streamwright.store.view.PositionedResult;
 import io.streamwright.store.view.TaskView;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -132,9 +132,9 @@ final class TaskViewTest {
             // then
             assertThat(get(stores.view(), "a")).isEqualTo("1");
             stores.commit(Map.of(INPUT, 9L), written);
-            Answer<String> answer =
+            PositionedResult<String> answer =
                     stores.view().ask(STORE, false, asked -> typed(asked).get("a"));
-            assertThat(answer).isEqualTo(new Answer<>("2", Map.of(INPUT, 9L)));
+            assertThat(answer).isEqualTo(new PositionedResult<>("2", Map.of(INPUT, 9L)));
             stores.rollback();
             assertThat(get(stores.view(), "a")).isEqualTo("2");
         }
@@ -208,7 +208,7 @@ final class TaskViewTest {
             stores.view().caughtUp();
             // then
             assertThat(stores.view().ask(STORE, false, store -> typed(store).get("a")))
-                    .isEqualTo(new Answer<>("1", Map.of(INPUT, 77L)));
+                    .isEqualTo(new PositionedResult<>("1", Map.of(INPUT, 77L)));
         }
     }
 
@@ -295,7 +295,7 @@ final class TaskViewTest {
         long answers = 0;
         long last = 0;
         do {
-            Answer<KeyValueIterator<String, String>> answer =
+            PositionedResult<KeyValueIterator<String, String>> answer =
                     view.ask(STORE, false, store -> typed(store).all());
             Set<String> values = new HashSet<>();
             int count = 0;

@@ -63,7 +63,7 @@ public final class LocalBroker implements AutoCloseable {
      * @throws UsageException if the port or the directory is in use
      */
     public static LocalBroker start(Path directory, int port) throws IOException, InterruptedException {
-        return start(directory, port, KafkaPrograms.JVM_OPTIONS, Map.of());
+        return start(directory, port, KafkaLauncher.JVM_OPTIONS, Map.of());
     }
 
     /** As {@link #start(Path, int)}, with other JVM options and additional broker settings. */
@@ -132,7 +132,7 @@ public final class LocalBroker implements AutoCloseable {
     private Process launch() throws IOException {
         Path settings = directory.resolve("server.properties");
         BrokerSettings.write(settings, data(directory), port, freePort(ANY_PORT), overrides);
-        return KafkaPrograms.process(
+        return KafkaLauncher.process(
                         jvmOptions,
                         BrokerMain.class,
                         List.of(settings.toString(), data(directory).toString()))

@@ -2,7 +2,7 @@ package io.streamwright.examples.chaos;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.streamwright.examples.broker.KafkaPrograms;
+import io.streamwright.examples.broker.KafkaLauncher;
 import io.streamwright.examples.ledger.CommittedRecords;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -41,7 +41,7 @@ final class ConsoleConsumers implements CommittedRecords, AutoCloseable {
     static ConsoleConsumers start(String address, List<String> topics, Path directory) throws IOException {
         ConsoleConsumers started = new ConsoleConsumers(directory);
         for (String topic : topics) {
-            ProcessBuilder process = KafkaPrograms.process(
+            ProcessBuilder process = KafkaLauncher.process(
                     PROGRAM,
                     List.of(
                             "--bootstrap-server=" + address,

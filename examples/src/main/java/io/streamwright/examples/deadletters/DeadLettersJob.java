@@ -79,13 +79,13 @@ public final class DeadLettersJob implements Job {
         Progress progress = Progress.of(arguments, console);
         DataDirectory data = DataDirectory.of(arguments, console, name());
         try (LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            int partitions = Topics.create(log, QuakeProgram.TOPICS, arguments);
+            int partitions = Topics.create(log, QuakeTopology.TOPICS, arguments);
             int lines;
             try (WatchedApp app = WatchedApp.start(
-                    QuakeProgram.topology(),
-                    QuakeProgram.with(data.settings(QuakeProgram.APPLICATION_ID, workers)),
+                    QuakeTopology.topology(),
+                    QuakeTopology.with(data.settings(QuakeTopology.APPLICATION_ID, workers)),
                     progress)) {
-                lines = file.copyTo(log, QuakeProgram.LINES, line -> null);
+                lines = file.copyTo(log, QuakeTopology.LINES, line -> null);
                 app.finish("reading");
             }
             console.say(
@@ -93,13 +93,13 @@ public final class DeadLettersJob implements Job {
             boolean right = report(log, console);
             console.say(
                     "topics: %s (%d partitions each) in %s",
-                    String.join(", ", QuakeProgram.TOPICS), partitions, data.logAddress());
+                    String.join(", ", QuakeTopology.TOPICS), partitions, data.logAddress());
             return right;
         }
     }
 
     private static boolean report(LogClient log, Console console) {
-        List<DeadLetter> letters = DeadLetter.readAll(log, QuakeProgram.DEAD_LETTERS);
+        List<DeadLetter> letters = DeadLetter.readAll(log, QuakeTopology.DEAD_LETTERS);
         console.say("");
         console.say("dead letters:");
         letters.stream()
@@ -130,7 +130,7 @@ public final class DeadLettersJob implements Job {
     private static Map<String, Double> strongest(LogClient log) {
         Map<String, Double> strongest = new HashMap<>();
         try (TopicReader<String, Double> reader =
-                TopicReader.open(log, QuakeProgram.STRONGEST, new StringDeserializer(), new DoubleDeserializer())) {
+                TopicReader.open(log, QuakeTopology.STRONGEST, new StringDeserializer(), new DoubleDeserializer())) {
             for (ConsumerRecord<String, Double> record : reader.readAll()) {
                 strongest.put(record.key(), record.value());
             }
@@ -140,9 +140,9 @@ public final class DeadLettersJob implements Job {
 
     /** Checks that headers, quakes and dead letters add up to the input, with no duplicate dead letters. */
     private static boolean isComplete(LogClient log, List<DeadLetter> letters, Console console) {
-        List<String> lines = values(log, QuakeProgram.LINES);
+        List<String> lines = values(log, QuakeTopology.LINES);
         long headings = lines.stream().filter(Quake::isHeading).count();
-        long quakes = values(log, QuakeProgram.QUAKES).size();
+        long quakes = values(log, QuakeTopology.QUAKES).size();
         Set<String> places = new HashSet<>();
         letters.forEach(letter -> places.add(letter.place()));
         boolean complete = lines.size() == headings + quakes + letters.size() && places.size() == letters.size();

@@ -13,7 +13,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** The results of the flights example: delays per airport, and per airport and day. */
 record FlightResults(Map<String, Delays> usual, Map<AirportDay, Compared> days) {
-    private static final long DAY_MS = FlightsProgram.DAY.toMillis();
+    private static final long DAY_MS = FlightsTopology.DAY.toMillis();
 
     FlightResults {
         usual = Map.copyOf(usual);
@@ -23,10 +23,10 @@ record FlightResults(Map<String, Delays> usual, Map<AirportDay, Compared> days) 
     /** Reads the application's committed output. */
     static FlightResults read(LogClient log) {
         Map<AirportDay, Compared> days = new HashMap<>();
-        last(log, FlightsProgram.COMPARED, FlightsProgram.AIRPORT_AND_DAY, Compared.serde())
+        last(log, FlightsTopology.COMPARED, FlightsTopology.AIRPORT_AND_DAY, Compared.serde())
                 .forEach((key, compared) ->
                         days.put(new AirportDay(key.key(), key.window().start()), compared));
-        return new FlightResults(last(log, FlightsProgram.USUAL, Serdes.String(), Delays.serde()), days);
+        return new FlightResults(last(log, FlightsTopology.USUAL, Serdes.String(), Delays.serde()), days);
     }
 
     private static <K, V> Map<K, V> last(LogClient log, String topic, Serde<K> keys, Serde<V> values) {
@@ -44,7 +44,7 @@ record FlightResults(Map<String, Delays> usual, Map<AirportDay, Compared> days) 
         Map<String, Delays> usual = new HashMap<>();
         Map<AirportDay, Delays> days = new TreeMap<>();
         try (TopicReader<String, String> reader =
-                TopicReader.open(log, FlightsProgram.LINES, new StringDeserializer(), new StringDeserializer())) {
+                TopicReader.open(log, FlightsTopology.LINES, new StringDeserializer(), new StringDeserializer())) {
             for (ConsumerRecord<String, String> record : reader.readAll()) {
                 Flight flight = Flight.parse(record.value());
                 AirportDay day = new AirportDay(flight.origin(), flight.departureMs() - flight.departureMs() % DAY_MS);

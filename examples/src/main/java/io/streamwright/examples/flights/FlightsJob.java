@@ -69,11 +69,11 @@ public final class FlightsJob implements Job {
         Progress progress = Progress.of(arguments, console);
         DataDirectory data = DataDirectory.of(arguments, console, name());
         try (LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            int partitions = Topics.create(log, FlightsProgram.TOPICS, arguments);
+            int partitions = Topics.create(log, FlightsTopology.TOPICS, arguments);
             int lines;
             try (WatchedApp app = WatchedApp.start(
-                    FlightsProgram.topology(), data.settings(FlightsProgram.APPLICATION_ID, workers), progress)) {
-                lines = file.copyTo(log, FlightsProgram.LINES, FlightsJob::originOf);
+                    FlightsTopology.topology(), data.settings(FlightsTopology.APPLICATION_ID, workers), progress)) {
+                lines = file.copyTo(log, FlightsTopology.LINES, FlightsJob::originOf);
                 app.finish("reading");
             }
             console.say(
@@ -82,7 +82,7 @@ public final class FlightsJob implements Job {
             boolean right = report(log, console);
             console.say(
                     "topics: %s (%d partitions each) in %s",
-                    String.join(", ", FlightsProgram.TOPICS), partitions, data.logAddress());
+                    String.join(", ", FlightsTopology.TOPICS), partitions, data.logAddress());
             return right;
         }
     }

@@ -7,8 +7,8 @@ import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.Log;
 import io.streamwright.examples.Option;
+import io.streamwright.examples.handlers.RecordingHandler.Answer;
 import io.streamwright.examples.handlers.TaskCalls.Counts;
-import io.streamwright.examples.handlers.Witness.Answer;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
@@ -69,11 +69,11 @@ public final class HandlersJob implements Job {
         Path state = DataDirectory.of(arguments, console, name()).path().resolve("state");
         String address = "memory:handlers-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
         try (LogClient log = Logs.open(address, Map.of())) {
-            for (String topic : CountProgram.TOPICS) {
-                log.topics().create(new TopicSpec(topic, CountProgram.TASKS, Map.of()));
+            for (String topic : CountTopology.TOPICS) {
+                log.topics().create(new TopicSpec(topic, CountTopology.TASKS, Map.of()));
             }
             try (Readings readings = new Readings(log)) {
-                return new Show(CountProgram.settings(address, state), readings, console).run();
+                return new Show(CountTopology.settings(address, state), readings, console).run();
             }
         }
     }
@@ -85,7 +85,7 @@ public final class HandlersJob implements Job {
         private final Console console;
         private final FaultyLog log = new FaultyLog();
         private final TaskCalls calls = new TaskCalls(log);
-        private final Witness witness = new Witness();
+        private final RecordingHandler witness = new RecordingHandler();
 
         Show(Properties settings, Readings readings, Console console) {
             this.settings = settings;
@@ -96,25 +96,25 @@ public final class HandlersJob implements Job {
         boolean run() throws InterruptedException {
             console.say(
                     "%d tasks count readings, each in a transaction of its own; task %s is left alone",
-                    CountProgram.TASKS, CountProgram.task(LUCKY));
+                    CountTopology.TASKS, CountTopology.task(LUCKY));
             try (StreamsApp app = newApp()) {
                 app.cleanUp();
                 app.start();
                 readings.write();
                 awaitCaughtUp(app);
-                for (Mishap mishap : Mishap.PASSING) {
+                for (InjectedError mishap : InjectedError.PASSING) {
                     passes(mishap);
                 }
                 awaitCaughtUp(app);
                 console.say("");
                 console.say("all of them got over it: %,d readings are counted", readings.countedOnce());
             }
-            stops(Mishap.LASTING);
+            stops(InjectedError.LASTING);
             return isRight();
         }
 
         private StreamsApp newApp() {
-            StreamsApp app = new StreamsApp(CountProgram.topology(), settings, log);
+            StreamsApp app = new StreamsApp(CountTopology.topology(), settings, log);
             app.setTransactionErrorHandler(witness);
             return app;
         }
@@ -126,7 +126,7 @@ public final class HandlersJob implements Job {
         }
 
         /** Injects a recoverable error, and produces input until every task has committed again. */
-        private void passes(Mishap mishap) throws InterruptedException {
+        private void passes(InjectedError mishap) throws InterruptedException {
             tell(mishap);
             int asked = witness.answered();
             Counts before = calls.now();
@@ -149,12 +149,12 @@ public final class HandlersJob implements Job {
 
         private boolean haveAllCommittedSince(Counts before) {
             Counts now = calls.now();
-            return IntStream.range(0, CountProgram.TASKS)
+            return IntStream.range(0, CountTopology.TASKS)
                     .allMatch(task -> now.commits().get(task) > before.commits().get(task));
         }
 
         /** Injects a fatal error, waits for the application to stop, then clears the fault and restarts it. */
-        private void stops(Mishap mishap) throws InterruptedException {
+        private void stops(InjectedError mishap) throws InterruptedException {
             tell(mishap);
             int asked = witness.answered();
             Fault fault;
@@ -191,7 +191,7 @@ public final class HandlersJob implements Job {
             }
         }
 
-        private void tell(Mishap mishap) {
+        private void tell(InjectedError mishap) {
             console.say("");
             console.say("%d. %s: %s", mishap.task(), mishap.category(), mishap.story());
         }
@@ -202,18 +202,18 @@ public final class HandlersJob implements Job {
             }
         }
 
-        private void tell(Mishap mishap, Counts before, Counts after) {
+        private void tell(InjectedError mishap, Counts before, Counts after) {
             int struck = mishap.task();
             console.say(
                     "   task %s meanwhile: %s aborted, %s opened anew",
-                    CountProgram.task(struck),
+                    CountTopology.task(struck),
                     after.aborts().get(struck) - before.aborts().get(struck),
                     after.openings().get(struck) - before.openings().get(struck));
             console.say(
                     "   the others committed: %s",
-                    IntStream.range(0, CountProgram.TASKS)
+                    IntStream.range(0, CountTopology.TASKS)
                             .filter(task -> task != struck)
-                            .mapToObj(task -> CountProgram.task(task) + " +"
+                            .mapToObj(task -> CountTopology.task(task) + " +"
                                     + (after.commits().get(task)
                                             - before.commits().get(task)))
                             .collect(Collectors.joining(", ")));

@@ -23,7 +23,7 @@ final class Readings implements AutoCloseable {
     Readings(LogClient log) {
         this.log = log;
         this.writer =
-                TopicWriter.open(log, CountProgram.READINGS, new StringSerializer(), new LongSerializer(), "sensors");
+                TopicWriter.open(log, CountTopology.READINGS, new StringSerializer(), new LongSerializer(), "sensors");
     }
 
     /** Writes and commits one reading per sensor. */
@@ -44,7 +44,7 @@ final class Readings implements AutoCloseable {
         Map<String, Long> last = new HashMap<>();
         long once = 0;
         try (TopicReader<String, Long> reader =
-                TopicReader.open(log, CountProgram.COUNTS, new StringDeserializer(), new LongDeserializer())) {
+                TopicReader.open(log, CountTopology.COUNTS, new StringDeserializer(), new LongDeserializer())) {
             for (ConsumerRecord<String, Long> record : reader.readAll()) {
                 Long before = last.put(record.key(), record.value());
                 once += record.value() == (before == null ? 1 : before + 1) ? 1 : 0;
@@ -57,7 +57,7 @@ final class Readings implements AutoCloseable {
     long counts() {
         long counts = 0;
         try (TopicReader<String, Long> reader =
-                TopicReader.open(log, CountProgram.COUNTS, new StringDeserializer(), new LongDeserializer())) {
+                TopicReader.open(log, CountTopology.COUNTS, new StringDeserializer(), new LongDeserializer())) {
             for (ConsumerRecord<String, Long> ignored : reader.readAll()) {
                 counts++;
             }

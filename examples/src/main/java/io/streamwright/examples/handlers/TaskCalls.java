@@ -27,9 +27,9 @@ final class TaskCalls {
 
     private static List<Fault> watch(FaultyLog log, LogCall call) {
         List<Fault> watched = new ArrayList<>();
-        for (int task = 0; task < CountProgram.TASKS; task++) {
+        for (int task = 0; task < CountTopology.TASKS; task++) {
             watched.add(log.at(call)
-                    .ofWriter(CountProgram.writer(task))
+                    .ofWriter(CountTopology.writer(task))
                     .afterItTookEffect()
                     .always()
                     .watch());

@@ -8,7 +8,7 @@ final class Balances {
     private final KeyValueStore<Integer, Long> store;
 
     Balances(ProcessingContext context) {
-        this.store = context.getStateStore(LedgerProgram.BALANCES);
+        this.store = context.getStateStore(LedgerTopology.BALANCES);
     }
 
     /** Returns an account's balance in cents; 0 for an unknown account. */

@@ -27,11 +27,11 @@ final class Debit implements Processor<Integer, Payment, Integer, Payment> {
         Payment payment = record.value();
         boolean covered = payment.payer() == Payments.ISSUER || balances.of(payment.payer()) >= payment.cents();
         if (!covered) {
-            context.forward(record, LedgerProgram.REJECTED);
+            context.forward(record, LedgerTopology.REJECTED);
             return;
         }
         balances.add(payment.payer(), -payment.cents());
-        context.forward(record, LedgerProgram.ACCEPTED);
-        context.forward(record.withKey(payment.payee()), LedgerProgram.CREDITS);
+        context.forward(record, LedgerTopology.ACCEPTED);
+        context.forward(record.withKey(payment.payee()), LedgerTopology.CREDITS);
     }
 }

@@ -46,13 +46,13 @@ final class LedgerAudit {
     }
 
     private void read(CommittedRecords records) throws IOException, InterruptedException {
-        readPayments(records, LedgerProgram.PAYMENTS, this::requested);
-        readPayments(records, LedgerProgram.ACCEPTED, this::accepted);
-        readPayments(records, LedgerProgram.REJECTED, this::rejected);
-        readPayments(records, LedgerProgram.CREDITS, this::credited);
+        readPayments(records, LedgerTopology.PAYMENTS, this::requested);
+        readPayments(records, LedgerTopology.ACCEPTED, this::accepted);
+        readPayments(records, LedgerTopology.REJECTED, this::rejected);
+        readPayments(records, LedgerTopology.CREDITS, this::credited);
         var account = new IntegerDeserializer();
         var cents = new LongDeserializer();
-        String balances = LedgerProgram.BALANCES_CHANGELOG;
+        String balances = LedgerTopology.BALANCES_CHANGELOG;
         records.read(
                 balances,
                 (key, value) -> balance(account.deserialize(balances, key), cents.deserialize(balances, value)));

@@ -34,7 +34,7 @@ public final class LedgerJob implements Job {
             "--join", "write nothing: share the work of a ledger that runs on the same brokers, until Ctrl-C");
 
     public static final List<String> AUDITED_TOPICS = Stream.concat(
-                    LedgerProgram.TOPICS.stream(), Stream.of(LedgerProgram.BALANCES_CHANGELOG))
+                    LedgerTopology.TOPICS.stream(), Stream.of(LedgerTopology.BALANCES_CHANGELOG))
             .toList();
 
     /** The last line printed after a clean shutdown on a stop signal. */
@@ -104,7 +104,7 @@ public final class LedgerJob implements Job {
                 console.say(STOPPED);
                 return true;
             }
-            int partitions = Topics.create(log, LedgerProgram.TOPICS, arguments);
+            int partitions = Topics.create(log, LedgerTopology.TOPICS, arguments);
             try (PaymentWriter writer = PaymentWriter.open(log, payments, rate)) {
                 console.say(
                         "booking payments between %,d accounts, %,d of %,d written before, with %d workers",
@@ -122,7 +122,7 @@ public final class LedgerJob implements Job {
             }
             console.say(
                     "topics: %s (%d partitions each) in %s",
-                    String.join(", ", LedgerProgram.TOPICS), partitions, data.logAddress());
+                    String.join(", ", LedgerTopology.TOPICS), partitions, data.logAddress());
             return audit(log, CommittedRecords.on(log), console);
         }
     }
@@ -130,7 +130,7 @@ public final class LedgerJob implements Job {
     /** Processes payments produced by another instance until the stop signal fires. */
     private static void share(LogClient log, DataDirectory data, long workers, Progress progress, StopSignal stop)
             throws InterruptedException {
-        if (!log.topics().names().containsAll(LedgerProgram.TOPICS)) {
+        if (!log.topics().names().containsAll(LedgerTopology.TOPICS)) {
             throw new UsageException(
                     "there is no ledger on " + data.logAddress() + " yet: start one without " + JOIN.name() + " first");
         }
@@ -143,7 +143,7 @@ public final class LedgerJob implements Job {
 
     private static WatchedApp start(DataDirectory data, long workers, Progress progress) {
         return WatchedApp.start(
-                LedgerProgram.topology(), data.settings(LedgerProgram.APPLICATION_ID, workers), progress);
+                LedgerTopology.topology(), data.settings(LedgerTopology.APPLICATION_ID, workers), progress);
     }
 
     /** Produces all payments and waits until they are processed or the stop signal fires. */

@@ -42,7 +42,7 @@ final class PaymentWriter implements AutoCloseable {
      */
     static PaymentWriter open(LogClient log, Payments payments, long perSecond) {
         TopicWriter<Integer, Payment> writer = TopicWriter.open(
-                log, LedgerProgram.PAYMENTS, new IntegerSerializer(), new PaymentSerializer(), WRITER_ID);
+                log, LedgerTopology.PAYMENTS, new IntegerSerializer(), new PaymentSerializer(), WRITER_ID);
         PaymentWriter opened = new PaymentWriter(writer, payments, perSecond);
         writer.committedPosition().map(LedgerPosition::parse).ifPresent(opened::goOnFrom);
         return opened;
@@ -62,7 +62,7 @@ final class PaymentWriter implements AutoCloseable {
 
     /** Returns the last committed position, if any. */
     static Optional<LedgerPosition> positionOn(LogClient log) {
-        TopicPartition partition = new TopicPartition(LedgerProgram.PAYMENTS, 0);
+        TopicPartition partition = new TopicPartition(LedgerTopology.PAYMENTS, 0);
         return log.topics().committedOffsets(WRITER_ID, Set.of(partition)).entrySet().stream()
                 .map(Map.Entry::getValue)
                 .map(OffsetAndMetadata::metadata)

@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Computes the expected results directly from the complete input. Not thread-safe. */
 final class PlainQuakes {
-    private static final long DAY_MS = QuakesProgram.DAY.toMillis();
+    private static final long DAY_MS = QuakesTopology.DAY.toMillis();
 
     /** The quakes of each partition, in offset order. */
     private final Map<Integer, List<Quake>> known = new LinkedHashMap<>();
@@ -28,7 +28,7 @@ final class PlainQuakes {
     static PlainQuakes read(LogClient log) {
         PlainQuakes quakes = new PlainQuakes();
         try (TopicReader<String, String> reader =
-                TopicReader.open(log, QuakesProgram.LINES, new StringDeserializer(), new StringDeserializer())) {
+                TopicReader.open(log, QuakesTopology.LINES, new StringDeserializer(), new StringDeserializer())) {
             for (ConsumerRecord<String, String> record : reader.readAll()) {
                 quakes.add(record.partition(), Quake.parse(record.value()).orElseThrow());
             }
@@ -77,7 +77,7 @@ final class PlainQuakes {
             Span before = latest.get(quake.region());
             Span span = new Span(quake.region(), quake.timeMs(), quake.timeMs());
             Swarm swarm = Swarm.NONE;
-            if (before != null && quake.timeMs() - before.endMs() <= QuakesProgram.GAP.toMillis()) {
+            if (before != null && quake.timeMs() - before.endMs() <= QuakesTopology.GAP.toMillis()) {
                 span = new Span(quake.region(), before.startMs(), quake.timeMs());
                 swarm = swarms.remove(before);
             }
@@ -103,6 +103,6 @@ final class PlainQuakes {
     }
 
     private static boolean isOver(Span day, long streamTime) {
-        return day.endMs() + QuakesProgram.GRACE_OF_FINAL_COUNTS.toMillis() <= streamTime;
+        return day.endMs() + QuakesTopology.GRACE_OF_FINAL_COUNTS.toMillis() <= streamTime;
     }
 }

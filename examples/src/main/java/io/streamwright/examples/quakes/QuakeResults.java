@@ -24,9 +24,9 @@ record QuakeResults(
     /** Reads the application's committed output. */
     static QuakeResults read(LogClient log) {
         return new QuakeResults(
-                last(log, QuakesProgram.STRONGEST, QuakesProgram.REGION_AND_DAY, new QuakeSerde()),
-                last(log, QuakesProgram.SWARMS, QuakesProgram.REGION_AND_TIME, Swarm.serde()),
-                only(log, QuakesProgram.FINAL_COUNTS));
+                last(log, QuakesTopology.STRONGEST, QuakesTopology.REGION_AND_DAY, new QuakeSerde()),
+                last(log, QuakesTopology.SWARMS, QuakesTopology.REGION_AND_TIME, Swarm.serde()),
+                only(log, QuakesTopology.FINAL_COUNTS));
     }
 
     /** Returns the latest value of each key, applying tombstones. */
@@ -52,7 +52,7 @@ record QuakeResults(
         try (TopicReader<Windowed<String>, Long> reader = TopicReader.open(
                 log,
                 topic,
-                QuakesProgram.REGION_AND_DAY.deserializer(),
+                QuakesTopology.REGION_AND_DAY.deserializer(),
                 Serdes.Long().deserializer())) {
             for (ConsumerRecord<Windowed<String>, Long> record : reader.readAll()) {
                 Long before = counts.put(Span.of(record.key()), record.value());

@@ -79,11 +79,11 @@ public final class QuakesJob implements Job {
         Progress progress = Progress.of(arguments, console);
         DataDirectory data = DataDirectory.of(arguments, console, name());
         try (LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            int partitions = Topics.create(log, QuakesProgram.TOPICS, arguments);
+            int partitions = Topics.create(log, QuakesTopology.TOPICS, arguments);
             int lines;
             try (WatchedApp app = WatchedApp.start(
-                    QuakesProgram.topology(), data.settings(QuakesProgram.APPLICATION_ID, workers), progress)) {
-                lines = file.copyTo(log, QuakesProgram.LINES, QuakesJob::regionOf);
+                    QuakesTopology.topology(), data.settings(QuakesTopology.APPLICATION_ID, workers), progress)) {
+                lines = file.copyTo(log, QuakesTopology.LINES, QuakesJob::regionOf);
                 app.finish("reading");
             }
             console.say(
@@ -91,7 +91,7 @@ public final class QuakesJob implements Job {
             boolean right = report(log, console);
             console.say(
                     "topics: %s (%d partitions each) in %s",
-                    String.join(", ", QuakesProgram.TOPICS), partitions, data.logAddress());
+                    String.join(", ", QuakesTopology.TOPICS), partitions, data.logAddress());
             return right;
         }
     }

@@ -61,25 +61,25 @@ public final class WordCountJob implements Job {
         Progress progress = Progress.of(arguments, console);
         DataDirectory data = DataDirectory.of(arguments, console, name());
         try (LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            int partitions = Topics.create(log, WordCountProgram.TOPICS, arguments);
+            int partitions = Topics.create(log, WordCountTopology.TOPICS, arguments);
             long bytes = 0;
             for (Path file : files) {
                 bytes += Files.size(file);
             }
             console.say("counting the words of %d file(s), %,d bytes, with %d workers", files.size(), bytes, workers);
-            long wordsBefore = WordCounts.read(log, WordCountProgram.COUNTS).total();
+            long wordsBefore = WordCounts.read(log, WordCountTopology.COUNTS).total();
             Run run = count(log, files, settings(data, workers), progress);
-            WordCounts counts = WordCounts.read(log, WordCountProgram.COUNTS);
+            WordCounts counts = WordCounts.read(log, WordCountTopology.COUNTS);
             report(run, counts, counts.total() - wordsBefore, console);
             console.say(
                     "topics: %s (%d partitions each) in %s",
-                    String.join(", ", WordCountProgram.TOPICS), partitions, data.logAddress());
+                    String.join(", ", WordCountTopology.TOPICS), partitions, data.logAddress());
         }
         return true;
     }
 
     private static Properties settings(DataDirectory data, long workers) {
-        Properties settings = data.settings(WordCountProgram.APPLICATION_ID, workers);
+        Properties settings = data.settings(WordCountTopology.APPLICATION_ID, workers);
         // Longer transactions combine more updates per word, which reduces changelog and output records.
         settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 500);
         return settings;
@@ -88,8 +88,8 @@ public final class WordCountJob implements Job {
     private static Run count(LogClient log, List<Path> files, Properties settings, Progress progress)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
-        try (WatchedApp app = WatchedApp.start(WordCountProgram.topology(), settings, progress)) {
-            LineLoader loader = new LineLoader(log, WordCountProgram.LINES, () -> app.look("loading"));
+        try (WatchedApp app = WatchedApp.start(WordCountTopology.topology(), settings, progress)) {
+            LineLoader loader = new LineLoader(log, WordCountTopology.LINES, () -> app.look("loading"));
             for (Path file : files) {
                 loader.load(file);
             }

@@ -102,7 +102,7 @@ final class DeadLettersJobTest {
 
     private List<DeadLetter> deadLetters() {
         try (LogClient log = Logs.open("embedded:" + home.resolve("data/log"), Map.of())) {
-            return DeadLetter.readAll(log, QuakeProgram.DEAD_LETTERS);
+            return DeadLetter.readAll(log, QuakeTopology.DEAD_LETTERS);
         }
     }
 }

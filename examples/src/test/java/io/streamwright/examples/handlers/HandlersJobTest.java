@@ -52,7 +52,7 @@ final class HandlersJobTest {
         assertThat(others).hasSize(ErrorCategory.values().length);
         for (int i = 0; i < others.size(); i++) {
             List<MatchResult> commits = COMMITS.matcher(others.get(i)).results().toList();
-            assertThat(commits).hasSize(CountProgram.TASKS - 1);
+            assertThat(commits).hasSize(CountTopology.TASKS - 1);
             boolean stops = i == others.size() - 1; // and perhaps nobody else had anything to commit just then
             assertThat(stops ? List.<MatchResult>of() : commits)
                     .allSatisfy(

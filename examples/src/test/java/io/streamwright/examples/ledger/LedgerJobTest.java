@@ -75,7 +75,7 @@ final class LedgerJobTest {
         Payment payment = new Payments(1, 20).payment(0);
         try (TopicWriter<Integer, Payment> writer = TopicWriter.open(
                 "embedded:" + home.resolve("data/log"),
-                LedgerProgram.ACCEPTED,
+                LedgerTopology.ACCEPTED,
                 new IntegerSerializer(),
                 new PaymentSerializer())) {
             writer.write(payment.payer(), payment);
@@ -96,7 +96,7 @@ final class LedgerJobTest {
         run("--payments", "100", "--accounts", "20", "--partitions", "1");
         try (TopicWriter<Integer, byte[]> writer = TopicWriter.open(
                 "embedded:" + home.resolve("data/log"),
-                LedgerProgram.PAYMENTS,
+                LedgerTopology.PAYMENTS,
                 new IntegerSerializer(),
                 new ByteArraySerializer())) {
             writer.write(1, new byte[3]);

@@ -86,7 +86,7 @@ final class QuakesJobTest {
     private Map<String, Integer> recordsOnTopics() {
         Map<String, Integer> counts = new HashMap<>();
         try (LogClient log = Logs.open("embedded:" + home.resolve("data/log"), Map.of())) {
-            for (String topic : QuakesProgram.TOPICS) {
+            for (String topic : QuakesTopology.TOPICS) {
                 try (TopicReader<byte[], byte[]> reader =
                         TopicReader.open(log, topic, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
                     counts.put(topic, 0);

@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 final class PartialCountsTest {
     @Test
     void abortedLines_areCountedOnce() {
-        try (TopologyTestDriver driver = new TopologyTestDriver(WordCountProgram.topology())) {
+        try (TopologyTestDriver driver = new TopologyTestDriver(WordCountTopology.topology())) {
             driver.commitByHand();
-            driver.createInputTopic(WordCountProgram.LINES, new StringSerializer(), new StringSerializer())
+            driver.createInputTopic(WordCountTopology.LINES, new StringSerializer(), new StringSerializer())
                     .pipeInput("to be or not to be");
             driver.abort();
             driver.commit();
 
             assertThat(driver.createOutputTopic(
-                                    WordCountProgram.COUNTS, new StringDeserializer(), new LongDeserializer())
+                                    WordCountTopology.COUNTS, new StringDeserializer(), new LongDeserializer())
                             .readKeyValuesToMap())
                     .isEqualTo(Map.of("to", 2L, "be", 2L, "or", 1L, "not", 1L));
         }
@@ -30,7 +30,7 @@ final class PartialCountsTest {
     @Test
     void repartitionRecordWithTheWordAsItsValue_countsOnce() {
         byte[] eightLetters = "question".getBytes(StandardCharsets.UTF_8);
-        assertThat(WordCountProgram.PARTIAL_COUNT.deserializer().deserialize("", eightLetters))
+        assertThat(WordCountTopology.PARTIAL_COUNT.deserializer().deserialize("", eightLetters))
                 .isEqualTo(1);
     }
 }

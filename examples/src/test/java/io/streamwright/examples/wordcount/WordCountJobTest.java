@@ -147,7 +147,7 @@ final class WordCountJobTest {
 
     private Map<String, Long> counts() {
         try (LogClient log = Logs.open("embedded:" + home.resolve("data/log"), Map.of())) {
-            return WordCounts.read(log, WordCountProgram.COUNTS).byWord();
+            return WordCounts.read(log, WordCountTopology.COUNTS).byWord();
         }
     }
 

@@ -35,7 +35,7 @@ public final class StoredTable<K, V> {
     private final TableStore<K, V> rows;
     private final TableUpdates<K, V> updates;
     /** Null if there is no time to live. */
-    private final @Nullable RowLife<K> life;
+    private final @Nullable RowExpiry<K> life;
 
     /** Paces the deletions. Expiry itself follows the task's stream time. */
     private @Nullable OperatorClock clock;
@@ -44,10 +44,10 @@ public final class StoredTable<K, V> {
             ProcessorContext<K, Change<V>> context,
             StateStore store,
             TableUpdates<K, V> updates,
-            @Nullable RowLife<K> life) {
+            @Nullable RowExpiry<K> life) {
         this.context = context;
         this.store = store;
-        this.rows = RowsOf.serialized(store);
+        this.rows = TableStores.serialized(store);
         this.updates = updates;
         this.life = life;
     }
@@ -57,14 +57,14 @@ public final class StoredTable<K, V> {
         if (role.store().isEmpty()) {
             return null;
         }
-        StateStore store = RowsOf.table(context, role.store().get());
+        StateStore store = TableStores.table(context, role.store().get());
         TableUpdates<K, V> updates = TableUpdates.of(context, role);
         role.heldBack().ifPresent(heldBack -> updates.enter(heldBack, store));
         if (role.timeToLiveMs().isEmpty()) {
             return new StoredTable<>(context, store, updates, null);
         }
-        RowLife<K> life =
-                new RowLife<>(context, byTime(store), role.timeToLiveMs().getAsLong());
+        RowExpiry<K> life =
+                new RowExpiry<>(context, byTime(store), role.timeToLiveMs().getAsLong());
         StoredTable<K, V> table = new StoredTable<>(context, store, updates, life);
         table.clock = Clocks.open(context, store.name(), OperatorClock.NONE, timeMs -> timeMs, table::deleteWhatIsOver);
         context.schedule(EACH_STEP_OF_TIME, PunctuationType.STREAM_TIME, time -> table.deleteWhatIsOver());
@@ -85,15 +85,15 @@ public final class StoredTable<K, V> {
      *
      * @param store a key-value, window or session store
      */
-    public static <K, V> @Nullable ValueAndTimestamp<V> passedOn(StateStore store, HeldBack heldBack, K key) {
+    public static <K, V> @Nullable ValueAndTimestamp<V> passedOn(StateStore store, UnforwardedUpdates heldBack, K key) {
         PendingUpdates<K, V> updates = heldBack.of(store);
-        StoredRow<K, V> current = RowsOf.<K, V>serialized(store).row(key);
+        StoredRow<K, V> current = TableStores.<K, V>serialized(store).row(key);
         return (updates == null ? current : updates.lastForwarded(current)).read();
     }
 
     /** Returns the row that was written last for a key; null if there is none. */
     public static <K, V> @Nullable ValueAndTimestamp<V> newest(StateStore store, K key) {
-        return RowsOf.<K, V>serialized(store).row(key).read();
+        return TableStores.<K, V>serialized(store).row(key).read();
     }
 
     private static <V> @Nullable ValueAndTimestamp<V> row(@Nullable VersionedRecord<V> version) {
@@ -116,7 +116,7 @@ public final class StoredTable<K, V> {
     public static <K, V> @Nullable ValueAndTimestamp<V> alive(
             StateStore store, K key, ProcessingContext context, long timeToLiveMs) {
         ValueAndTimestamp<V> row = newest(store, key);
-        return row == null || RowLife.isOver(row.timestamp(), context, timeToLiveMs) ? null : row;
+        return row == null || RowExpiry.isOver(row.timestamp(), context, timeToLiveMs) ? null : row;
     }
 
     /** Returns the current row of a key. */
@@ -163,7 +163,7 @@ public final class StoredTable<K, V> {
 
     /** Returns false if expired rows are left for the next transaction. */
     private boolean deleteWhatIsOver() {
-        RowLife<K> expiry = Objects.requireNonNull(life);
+        RowExpiry<K> expiry = Objects.requireNonNull(life);
         List<K> keys;
         do {
             keys = expiry.over(EXPIRY_BATCH);
@@ -177,7 +177,7 @@ public final class StoredTable<K, V> {
         return true;
     }
 
-    private void expire(K key, RowLife<K> expiry) {
+    private void expire(K key, RowExpiry<K> expiry) {
         StoredRow<K, V> before = rows.row(key);
         ValueAndTimestamp<V> row = before.read();
         if (row != null && expiry.isOver(row.timestamp())) {

@@ -17,7 +17,7 @@ public record TableRole(
         Optional<String> store,
         Delivery delivery,
         boolean sendsOldValues,
-        Optional<HeldBack> heldBack,
+        Optional<UnforwardedUpdates> heldBack,
         boolean ofVersions,
         OptionalLong timeToLiveMs,
         boolean needsFinalWindows) {
@@ -28,7 +28,7 @@ public record TableRole(
         EACH,
         /** At commit, one per key and transaction. Used when caching is enabled. */
         WITH_COMMIT,
-        /** Immediately, as {@link HandedOver}, to the node that merges a cogroup's updates. */
+        /** Immediately, as {@link CogroupUpdate}, to the node that merges a cogroup's updates. */
         HANDED_OVER
     }
 

@@ -19,7 +19,7 @@ public abstract sealed class TableUpdates<K, V> {
     private TableUpdates() {}
 
     /** Returns the implementation for a role. A cache size of zero disables caching. */
-    @SuppressWarnings("unchecked") // with HANDED_OVER, the child node expects HandedOver values
+    @SuppressWarnings("unchecked") // with HANDED_OVER, the child node expects CogroupUpdate values
     public static <K, V> TableUpdates<K, V> of(ProcessorContext<K, Change<V>> context, TableRole role) {
         return switch (role.delivery()) {
             case EACH -> new Each<>(context, role.sendsOldValues());
@@ -29,8 +29,8 @@ public abstract sealed class TableUpdates<K, V> {
                         : new Each<>(context, role.sendsOldValues());
             case HANDED_OVER ->
                 new ToOther<>(
-                        (ProcessorContext<K, HandedOver<K, V>>) (ProcessorContext<K, ?>) context,
-                        RowsOf.table(context, role.store().orElseThrow()));
+                        (ProcessorContext<K, CogroupUpdate<K, V>>) (ProcessorContext<K, ?>) context,
+                        TableStores.table(context, role.store().orElseThrow()));
         };
     }
 
@@ -45,7 +45,7 @@ public abstract sealed class TableUpdates<K, V> {
     }
 
     /** Registers this table's pending updates, if it caches any, for joins to consult. */
-    public void enter(HeldBack heldBack, StateStore store) {}
+    public void enter(UnforwardedUpdates heldBack, StateStore store) {}
 
     /** Returns whether {@link #send} makes use of the old value. */
     abstract boolean usesOldValue();
@@ -92,7 +92,7 @@ public abstract sealed class TableUpdates<K, V> {
         }
 
         @Override
-        public void enter(HeldBack heldBack, StateStore store) {
+        public void enter(UnforwardedUpdates heldBack, StateStore store) {
             heldBack.enter(store, pending);
         }
 
@@ -114,10 +114,10 @@ public abstract sealed class TableUpdates<K, V> {
 
     /** Passes each update and its store to a cogroup's merge node. */
     private static final class ToOther<K, V> extends TableUpdates<K, V> {
-        private final ProcessorContext<K, HandedOver<K, V>> context;
+        private final ProcessorContext<K, CogroupUpdate<K, V>> context;
         private final StateStore store;
 
-        ToOther(ProcessorContext<K, HandedOver<K, V>> context, StateStore store) {
+        ToOther(ProcessorContext<K, CogroupUpdate<K, V>> context, StateStore store) {
             this.context = context;
             this.store = store;
         }
@@ -129,7 +129,7 @@ public abstract sealed class TableUpdates<K, V> {
 
         @Override
         public void send(Record<K, ?> cause, RowUpdate<K, V> update) {
-            context.forward(cause.withValue(new HandedOver<>(update, store)));
+            context.forward(cause.withValue(new CogroupUpdate<>(update, store)));
         }
     }
 }

@@ -33,7 +33,7 @@ public record UpstreamWindows(
         }
         for (String name : buffers) {
             // An update is buffered under its window's end or its timestamp, which is not after the end.
-            if (RowsOf.upstream(context, name) instanceof TimeOrderedBuffer<?, ?> buffer && buffer.records() > 0) {
+            if (TableStores.upstream(context, name) instanceof TimeOrderedBuffer<?, ?> buffer && buffer.records() > 0) {
                 endMs = Math.min(endMs, buffer.firstTimeMs() - 1);
             }
         }

@@ -1,7 +1,7 @@
 package io.streamwright.dsl.rewrite;
 
-import io.streamwright.dsl.operator.HeldBack;
 import io.streamwright.dsl.operator.RowOperation;
+import io.streamwright.dsl.operator.UnforwardedUpdates;
 import io.streamwright.dsl.operator.UpstreamWindows;
 import io.streamwright.dsl.operator.WindowClosing;
 import io.streamwright.dsl.operator.WindowedTable;
@@ -66,7 +66,7 @@ public final class TableLookups {
         }
         Optional<Materialization> store = roles.storeOf(table);
         if (store.isPresent()) {
-            HeldBack heldBack = roles.heldBack();
+            UnforwardedUpdates heldBack = roles.heldBack();
             String name = store.get().storeName();
             TableLookup<Object, Object> rows =
                     TableLookup.in(name, heldBack, store.get().timeToLiveMs());

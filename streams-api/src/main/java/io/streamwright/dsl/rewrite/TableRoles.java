@@ -1,8 +1,8 @@
 package io.streamwright.dsl.rewrite;
 
-import io.streamwright.dsl.operator.HeldBack;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.TableRole.Delivery;
+import io.streamwright.dsl.operator.UnforwardedUpdates;
 import io.streamwright.dsl.plan.ForeignKeyJoin;
 import io.streamwright.dsl.plan.Plan;
 import io.streamwright.dsl.plan.PlanNode;
@@ -34,7 +34,7 @@ public final class TableRoles {
     private final Set<Integer> knowing = new HashSet<>();
     private final Set<Integer> lookedUp = new HashSet<>();
     private final Set<String> finalWindowStores = new HashSet<>();
-    private final HeldBack heldBack = new HeldBack();
+    private final UnforwardedUpdates heldBack = new UnforwardedUpdates();
 
     private TableRoles(Plan plan) {
         this.plan = plan;
@@ -74,7 +74,7 @@ public final class TableRoles {
     }
 
     /** Returns the registry of cached updates that tables have not yet emitted. */
-    public HeldBack heldBack() {
+    public UnforwardedUpdates heldBack() {
         return heldBack;
     }
 

@@ -11,8 +11,8 @@ import io.streamwright.log.MemberOptions;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.kafka.access.FirstContact;
-import io.streamwright.log.kafka.access.Rights;
+import io.streamwright.log.kafka.access.AclFailures;
+import io.streamwright.log.kafka.access.ConnectionCheck;
 import io.streamwright.loop.BlockingCalls;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.LastSteps;
@@ -49,7 +49,7 @@ final class KafkaLogClient implements LogClient {
     private final Admin admin;
     private final KafkaTopics topics;
     private final TopicLimits limits;
-    private final GroupSeats seats;
+    private final GroupMemberships seats;
     private final TransactionEnds ends;
     private final BlockingCalls blockingCalls;
     private final Set<KafkaReader> readers = ConcurrentHashMap.newKeySet();
@@ -64,7 +64,7 @@ final class KafkaLogClient implements LogClient {
         this.ends = new TransactionEnds(admin, clock);
         this.topics = new KafkaTopics(
                 admin,
-                new FirstContact(
+                new ConnectionCheck(
                         settings.address(),
                         settings.admin(),
                         timeoutMs -> KafkaFailures.await(
@@ -72,12 +72,12 @@ final class KafkaLogClient implements LogClient {
                                         .clusterId()),
                         clock),
                 new BrokerSettings(admin),
-                Rights.of(settings.admin()),
+                AclFailures.of(settings.admin()),
                 settings.replicationFactor(),
                 ends,
                 clock);
         this.limits = new TopicLimits(topics);
-        this.seats = new GroupSeats(settings, admin, clock);
+        this.seats = new GroupMemberships(settings, admin, clock);
 
         this.blockingCalls = new BlockingCalls(settings.clientName() + "-calls");
     }
@@ -142,7 +142,7 @@ final class KafkaLogClient implements LogClient {
         ProducerSizing sizing = new ProducerSizing(
                 Runtime.getRuntime().maxMemory(), options.load().writers(), partitions, limits.leastMessageBytes());
         Map<String, Object> config = settings.producer(options, sizing);
-        Rights rights = Rights.of(config);
+        AclFailures rights = AclFailures.of(config);
         Producer<byte[], byte[]> producer = make("a producer", () -> new KafkaProducer<byte[], byte[]>(config));
         try {
             producer.initTransactions();
@@ -181,7 +181,7 @@ final class KafkaLogClient implements LogClient {
     @Override
     public ClientInstanceIds clientInstanceIds(Duration timeout) {
         checkOpen();
-        InstanceIdQuestion question = new InstanceIdQuestion(clock, timeout);
+        InstanceIdRequest question = new InstanceIdRequest(clock, timeout);
         Map<String, Uuid> consumers = new HashMap<>();
         readers.stream()
                 .filter(KafkaReader::isAtWork)

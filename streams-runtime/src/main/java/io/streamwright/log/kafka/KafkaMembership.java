@@ -2,7 +2,7 @@ package io.streamwright.log.kafka;
 
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.MemberOptions;
-import io.streamwright.log.kafka.access.Rights;
+import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.loop.Pause;
 import java.time.Duration;
@@ -51,10 +51,10 @@ final class KafkaMembership implements GroupMembership {
     private static final Pattern NO_TOPIC = Pattern.compile("(?!)");
 
     private final MemberOptions options;
-    private final MemberRounds rounds;
+    private final MemberRebalances rounds;
     private final OtherMembers others;
     private final Consumer<byte[], byte[]> consumer;
-    private final Rights rights;
+    private final AclFailures rights;
     private final Runnable onClose;
     private final LoopThread thread;
     // Volatile: written by the membership thread.
@@ -66,7 +66,7 @@ final class KafkaMembership implements GroupMembership {
     private KafkaMembership(
             Map<String, Object> config,
             MemberOptions options,
-            MemberRounds rounds,
+            MemberRebalances rounds,
             OtherMembers others,
             Runnable onClose,
             String threadName) {
@@ -77,7 +77,7 @@ final class KafkaMembership implements GroupMembership {
         config.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, List.of(GroupAssignor.class.getName()));
         config.put(GroupAssignor.ROUNDS, rounds);
         this.consumer = new KafkaConsumer<>(config);
-        this.rights = Rights.of(config);
+        this.rights = AclFailures.of(config);
         this.thread = LoopThread.start(threadName, this::run);
     }
 
@@ -93,7 +93,7 @@ final class KafkaMembership implements GroupMembership {
             KafkaLogSettings settings,
             MemberOptions options,
             Optional<String> instanceId,
-            MemberRounds rounds,
+            MemberRebalances rounds,
             OtherMembers others,
             Runnable onClose) {
         KafkaMembership membership = new KafkaMembership(

@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.kafka.access.Rights;
+import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.Owner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class KafkaReader implements LogReader {
     private final Consumer<byte[], byte[]> consumer;
     private final String clientId;
-    private final Rights rights;
+    private final AclFailures rights;
     private final boolean intercepted;
     private final DeletedTopics deletedTopics;
     private final Runnable onClose;
@@ -77,7 +77,7 @@ final class KafkaReader implements LogReader {
             Runnable onClose) {
         this.consumer = consumer;
         this.clientId = String.valueOf(config.get(ConsumerConfig.CLIENT_ID_CONFIG));
-        this.rights = Rights.of(config);
+        this.rights = AclFailures.of(config);
         this.intercepted = config.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
         this.deletedTopics = deletedTopics;
         this.onClose = onClose;

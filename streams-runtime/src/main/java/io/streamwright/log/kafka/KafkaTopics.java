@@ -5,8 +5,8 @@ import static io.streamwright.log.kafka.KafkaFailures.await;
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.kafka.access.FirstContact;
-import io.streamwright.log.kafka.access.Rights;
+import io.streamwright.log.kafka.access.AclFailures;
+import io.streamwright.log.kafka.access.ConnectionCheck;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.time.Duration;
@@ -55,9 +55,9 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
  */
 record KafkaTopics(
         Admin admin,
-        FirstContact contact,
+        ConnectionCheck contact,
         BrokerSettings settings,
-        Rights rights,
+        AclFailures rights,
         Optional<Short> replicationFactor,
         TransactionEnds ends,
         Clock clock)

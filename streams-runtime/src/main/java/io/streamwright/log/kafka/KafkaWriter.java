@@ -6,7 +6,7 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.RecordRejectedException;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.kafka.access.Rights;
+import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Owner;
 import java.time.Duration;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KafkaWriter implements TransactionalWriter {
     private final Producer<byte[], byte[]> producer;
-    private final Rights rights;
+    private final AclFailures rights;
     private final Duration transactionTimeout;
     private final WriterOptions.Completion completion;
     private final RecordLimits limits;
@@ -77,7 +77,7 @@ final class KafkaWriter implements TransactionalWriter {
      */
     KafkaWriter(
             Producer<byte[], byte[]> producer,
-            Rights rights,
+            AclFailures rights,
             WriterOptions options,
             RecordLimits limits,
             SendWindow window,

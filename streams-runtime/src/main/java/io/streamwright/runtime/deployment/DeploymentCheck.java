@@ -3,8 +3,8 @@ package io.streamwright.runtime.deployment;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
-import io.streamwright.assign.AppPlan;
 import io.streamwright.assign.Subscription;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
@@ -45,17 +45,17 @@ public final class DeploymentCheck {
 
     private final String applicationId;
     private final StreamsConfig config;
-    private final AppPlan plan;
-    private final SortedMap<String, PlannedStore> stores;
+    private final TaskLayout plan;
+    private final SortedMap<String, DeclaredStore> stores;
     private final Set<String> acceptedChanges;
     private final LogTopics topics;
     private final DeploymentTopic deploymentTopic;
     private boolean needsRecording;
 
-    public DeploymentCheck(Blueprint topology, AppPlan plan, StreamsConfig config, LogClient log, Clock clock) {
+    public DeploymentCheck(Blueprint topology, TaskLayout plan, StreamsConfig config, LogClient log, Clock clock) {
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         this.plan = plan;
-        this.stores = PlannedStore.allOf(topology, plan, applicationId);
+        this.stores = DeclaredStore.allOf(topology, plan, applicationId);
         this.acceptedChanges = Set.copyOf(config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG));
         this.topics = log.topics();
         this.deploymentTopic = new DeploymentTopic(log, applicationId, clock);
@@ -153,7 +153,7 @@ public final class DeploymentCheck {
     private Map<String, StoreRecord> describeStores(Set<String> existing) {
         List<String> wanted = Stream.concat(
                         Stream.of(deploymentTopic.name()),
-                        stores.values().stream().map(PlannedStore::topic))
+                        stores.values().stream().map(DeclaredStore::topic))
                 .filter(existing::contains)
                 .distinct()
                 .toList();
@@ -188,7 +188,7 @@ public final class DeploymentCheck {
     }
 
     /** An existing changelog keeps its settings when the retention of its store grows. */
-    private void checkRetention(PlannedStore store, DeploymentReport report) {
+    private void checkRetention(DeclaredStore store, DeploymentReport report) {
         OptionalLong neededMs = store.spec().retentionMs();
         if (neededMs.isEmpty() || store.topic().isEmpty()) {
             return;

@@ -1,8 +1,8 @@
 package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Maps;
-import io.streamwright.assign.AppPlan;
 import io.streamwright.assign.PartitionChanges;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.log.LogTopics;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +23,7 @@ final class StoreCompatibility {
     private final Set<String> existingTopics;
     private final Map<String, Integer> inputs;
 
-    StoreCompatibility(LogTopics topics, String applicationId, Set<String> existingTopics, AppPlan plan) {
+    StoreCompatibility(LogTopics topics, String applicationId, Set<String> existingTopics, TaskLayout plan) {
         this.topics = topics;
         this.applicationId = applicationId;
         this.existingTopics = existingTopics;
@@ -35,7 +35,7 @@ final class StoreCompatibility {
      *
      * @param before null if the store is new, or was written by a version that kept no record
      */
-    Optional<String> conflict(PlannedStore store, @Nullable StoreRecord before, StoreRecord now) {
+    Optional<String> conflict(DeclaredStore store, @Nullable StoreRecord before, StoreRecord now) {
         if (before == null) {
             return missingRows(store, now);
         }
@@ -51,7 +51,7 @@ final class StoreCompatibility {
                 .or(() -> changedTopic(before, now));
     }
 
-    private Optional<String> missingRows(PlannedStore store, StoreRecord now) {
+    private Optional<String> missingRows(DeclaredStore store, StoreRecord now) {
         return store.content()
                 .tableTopic()
                 .filter(source ->
@@ -77,7 +77,7 @@ final class StoreCompatibility {
                         + ". Revert that, or rename the store to start it empty");
     }
 
-    private Optional<String> changedOwner(PlannedStore store, StoreRecord before, StoreRecord now) {
+    private Optional<String> changedOwner(DeclaredStore store, StoreRecord before, StoreRecord now) {
         // If the old sources are no longer read, the input topic was replaced on purpose.
         boolean hasMoved = Collections.disjoint(before.sources(), now.sources())
                 && !Collections.disjoint(before.sources(), inputs.keySet());

@@ -2,7 +2,7 @@ package io.streamwright.runtime.query;
 
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.ReadOnlyKeyValueStore;
-import io.streamwright.store.answer.ShownEntries;
+import io.streamwright.store.query.MappedEntries;
 import java.util.Objects;
 import java.util.function.Function;
 import org.apache.kafka.common.serialization.Serializer;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveKeyValueStore<K, S, V> implements ReadOnlyKeyValueStore<K, V> {
     private final StoreHandle handle;
-    private final ShownEntries.Showing<S, V> shown;
+    private final MappedEntries.Showing<S, V> shown;
 
-    LiveKeyValueStore(StoreHandle handle, ShownEntries.Showing<S, V> shown) {
+    LiveKeyValueStore(StoreHandle handle, MappedEntries.Showing<S, V> shown) {
         this.handle = handle;
         this.shown = shown;
     }
@@ -61,7 +61,7 @@ final class LiveKeyValueStore<K, S, V> implements ReadOnlyKeyValueStore<K, V> {
     }
 
     private KeyValueIterator<K, V> show(Function<ReadOnlyKeyValueStore<K, S>, KeyValueIterator<K, S>> question) {
-        return new ShownEntries<>(this.<KeyValueIterator<K, S>>ask(question), shown);
+        return new MappedEntries<>(this.<KeyValueIterator<K, S>>ask(question), shown);
     }
 
     private <R extends @Nullable Object> R ask(Function<ReadOnlyKeyValueStore<K, S>, R> question) {

@@ -3,7 +3,7 @@ package io.streamwright.runtime.query;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.ReadOnlySessionStore;
-import io.streamwright.store.answer.ShownEntries;
+import io.streamwright.store.query.MappedEntries;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Function;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveSessionStore<K, S, V> implements ReadOnlySessionStore<K, V> {
     private final StoreHandle handle;
-    private final ShownEntries.Showing<S, V> shown;
+    private final MappedEntries.Showing<S, V> shown;
 
-    LiveSessionStore(StoreHandle handle, ShownEntries.Showing<S, V> shown) {
+    LiveSessionStore(StoreHandle handle, MappedEntries.Showing<S, V> shown) {
         this.handle = handle;
         this.shown = shown;
     }
@@ -110,7 +110,7 @@ final class LiveSessionStore<K, S, V> implements ReadOnlySessionStore<K, V> {
 
     private KeyValueIterator<Windowed<K>, V> show(
             Function<ReadOnlySessionStore<K, S>, KeyValueIterator<Windowed<K>, S>> question) {
-        return new ShownEntries<>(this.<KeyValueIterator<Windowed<K>, S>>ask(question), shown);
+        return new MappedEntries<>(this.<KeyValueIterator<Windowed<K>, S>>ask(question), shown);
     }
 
     private <R extends @Nullable Object> R ask(Function<ReadOnlySessionStore<K, S>, R> question) {

@@ -12,7 +12,7 @@ import io.streamwright.state.ReadOnlyWindowStore;
 import io.streamwright.state.StateStoreProvider;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.ValueTimestampHeaders;
-import io.streamwright.store.answer.ShownEntries;
+import io.streamwright.store.query.MappedEntries;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ final class LiveStores implements StateStoreProvider {
     }
 
     /** Returns a conversion that strips the timestamps or headers that the requested store type omits. */
-    private static ShownEntries.Showing<Object, Object> showing(QueryableStoreType<?> type) {
+    private static MappedEntries.Showing<Object, Object> showing(QueryableStoreType<?> type) {
         if (type instanceof QueryableStoreTypes.KeyValueStoreType<?, ?>
                 || type instanceof QueryableStoreTypes.WindowStoreType<?, ?>
                 || type instanceof QueryableStoreTypes.SessionStoreType<?, ?>) {

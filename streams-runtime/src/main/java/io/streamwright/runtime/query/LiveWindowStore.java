@@ -4,7 +4,7 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.ReadOnlyWindowStore;
 import io.streamwright.state.WindowStoreIterator;
-import io.streamwright.store.answer.ShownEntries;
+import io.streamwright.store.query.MappedEntries;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Function;
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveWindowStore<K, S, V> implements ReadOnlyWindowStore<K, V> {
     private final StoreHandle handle;
-    private final ShownEntries.Showing<S, V> shown;
+    private final MappedEntries.Showing<S, V> shown;
 
-    LiveWindowStore(StoreHandle handle, ShownEntries.Showing<S, V> shown) {
+    LiveWindowStore(StoreHandle handle, MappedEntries.Showing<S, V> shown) {
         this.handle = handle;
         this.shown = shown;
     }
@@ -43,7 +43,7 @@ final class LiveWindowStore<K, S, V> implements ReadOnlyWindowStore<K, V> {
     }
 
     private WindowStoreIterator<V> ofKey(Function<ReadOnlyWindowStore<K, S>, WindowStoreIterator<S>> question) {
-        return new ShownEntries.OfWindows<>(this.<WindowStoreIterator<S>>ask(question), shown);
+        return new MappedEntries.OfWindows<>(this.<WindowStoreIterator<S>>ask(question), shown);
     }
 
     @Override
@@ -80,7 +80,7 @@ final class LiveWindowStore<K, S, V> implements ReadOnlyWindowStore<K, V> {
 
     private KeyValueIterator<Windowed<K>, V> show(
             Function<ReadOnlyWindowStore<K, S>, KeyValueIterator<Windowed<K>, S>> question) {
-        return new ShownEntries<>(this.<KeyValueIterator<Windowed<K>, S>>ask(question), shown);
+        return new MappedEntries<>(this.<KeyValueIterator<Windowed<K>, S>>ask(question), shown);
     }
 
     private <R extends @Nullable Object> R ask(Function<ReadOnlyWindowStore<K, S>, R> question) {

@@ -1,7 +1,7 @@
 package io.streamwright.runtime.query;
 
-import io.streamwright.assign.MemberPart;
-import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.MemberAssignment;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.GlobalTask;
@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
 public final class LocalTasks {
     private final Map<TaskId, TaskView> views = new ConcurrentHashMap<>();
     // Volatile: set at startup, and replaced when the input topics change.
-    private volatile @Nullable List<PlannedTask> planned;
+    private volatile @Nullable List<TaskSpec> planned;
     // Volatile: replaced by the group's thread.
-    private volatile @Nullable MemberPart part;
+    private volatile @Nullable MemberAssignment part;
     private volatile @Nullable TaskView globals;
 
     /** Sets the tasks of the whole application. */
-    public void planned(List<PlannedTask> tasks) {
-        planned = tasks.stream().sorted(Comparator.comparing(PlannedTask::id)).toList();
+    public void planned(List<TaskSpec> tasks) {
+        planned = tasks.stream().sorted(Comparator.comparing(TaskSpec::id)).toList();
     }
 
-    public void assigned(MemberPart decided) {
+    public void assigned(MemberAssignment decided) {
         part = decided;
     }
 
@@ -45,13 +45,13 @@ public final class LocalTasks {
     }
 
     /** Returns all tasks of the application in id order; empty before the first assignment. */
-    Optional<List<PlannedTask>> planned() {
+    Optional<List<TaskSpec>> planned() {
         return part == null ? Optional.empty() : Optional.ofNullable(planned);
     }
 
     /** Returns the local active tasks in id order; empty before the first assignment. */
-    Optional<List<PlannedTask>> own() {
-        MemberPart decided = part;
+    Optional<List<TaskSpec>> own() {
+        MemberAssignment decided = part;
         return decided == null
                 ? Optional.empty()
                 : planned()
@@ -61,8 +61,8 @@ public final class LocalTasks {
     }
 
     /** Returns the open local standby tasks in id order; empty before the first assignment. */
-    Optional<List<PlannedTask>> copies() {
-        MemberPart decided = part;
+    Optional<List<TaskSpec>> copies() {
+        MemberAssignment decided = part;
         return decided == null
                 ? Optional.empty()
                 : planned()
@@ -74,14 +74,14 @@ public final class LocalTasks {
 
     /** Returns whether the task is assigned here only as a standby. */
     boolean isCopy(TaskId task) {
-        MemberPart decided = part;
+        MemberAssignment decided = part;
         return decided != null
                 && decided.standby().contains(task)
                 && !decided.active().contains(task);
     }
 
     /** Returns the latest assignment, if any. */
-    Optional<MemberPart> part() {
+    Optional<MemberAssignment> part() {
         return Optional.ofNullable(part);
     }
 

@@ -5,8 +5,8 @@ import io.streamwright.LagInfo;
 import io.streamwright.StreamsMetadata;
 import io.streamwright.TaskMetadata;
 import io.streamwright.ThreadMetadata;
-import io.streamwright.assign.MemberPart;
-import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.MemberAssignment;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogTopics;
 import io.streamwright.processor.StreamPartitioner;
@@ -39,12 +39,12 @@ public final class MetadataQueries {
 
     private final StoreQueries stores;
     private final LocalTasks tasks;
-    private final AppStanding standing;
+    private final AppStatus standing;
     private final String applicationId;
     private final HostInfo host;
 
     public MetadataQueries(
-            StoreQueries stores, LocalTasks tasks, AppStanding standing, String applicationId, HostInfo host) {
+            StoreQueries stores, LocalTasks tasks, AppStatus standing, String applicationId, HostInfo host) {
         this.stores = stores;
         this.tasks = tasks;
         this.standing = standing;
@@ -58,7 +58,7 @@ public final class MetadataQueries {
         return tasks.part().map(this::instances).orElse(List.of());
     }
 
-    private List<StreamsMetadata> instances(MemberPart part) {
+    private List<StreamsMetadata> instances(MemberAssignment part) {
         List<StreamsMetadata> all = new ArrayList<>();
         if (host.equals(HostInfo.unavailable())) {
             all.add(instance(host, part.active(), part.standby()));
@@ -98,7 +98,7 @@ public final class MetadataQueries {
         return inputs;
     }
 
-    private List<PlannedTask> planned(Set<TaskId> wanted) {
+    private List<TaskSpec> planned(Set<TaskId> wanted) {
         return tasks.planned().orElse(List.of()).stream()
                 .filter(task -> wanted.contains(task.id()))
                 .toList();
@@ -138,7 +138,7 @@ public final class MetadataQueries {
         Objects.requireNonNull(key, "key cannot be null");
         requireRunning();
         stores.example(store);
-        Optional<MemberPart> part = tasks.part();
+        Optional<MemberAssignment> part = tasks.part();
         if (tasks.planned().isEmpty() || part.isEmpty()) {
             return KeyQueryMetadata.NOT_AVAILABLE;
         }
@@ -154,7 +154,7 @@ public final class MetadataQueries {
                 .orElse(KeyQueryMetadata.NOT_AVAILABLE);
     }
 
-    private Optional<HostInfo> ownerOf(TaskId task, MemberPart part) {
+    private Optional<HostInfo> ownerOf(TaskId task, MemberAssignment part) {
         if (part.active().contains(task)) {
             return Optional.of(host);
         }
@@ -164,7 +164,7 @@ public final class MetadataQueries {
                 .findFirst();
     }
 
-    private Set<HostInfo> copiesOf(TaskId task, MemberPart part) {
+    private Set<HostInfo> copiesOf(TaskId task, MemberAssignment part) {
         Set<HostInfo> hosts = new HashSet<>();
         if (part.standby().contains(task)) {
             hosts.add(host);
@@ -180,7 +180,7 @@ public final class MetadataQueries {
     /** Returns the topic that decides how many partitions a store has. */
     private Input largestInput(String store) {
         Map<String, Integer> counts = new TreeMap<>();
-        for (PlannedTask task : stores.tasksOf(store)) {
+        for (TaskSpec task : stores.tasksOf(store)) {
             task.inputs().keySet().forEach(input -> counts.merge(input.topic(), 1, Integer::sum));
         }
         return counts.entrySet().stream()
@@ -192,12 +192,12 @@ public final class MetadataQueries {
     /** Implements {@code StreamsApp.allLocalStorePartitionLags}. */
     public Map<String, Map<Integer, LagInfo>> lags(LogTopics topics) {
         Map<String, Map<Integer, LagInfo>> lags = new TreeMap<>();
-        List<PlannedTask> all = Stream.concat(
+        List<TaskSpec> all = Stream.concat(
                         tasks.own().orElse(List.of()).stream(), tasks.copies().orElse(List.of()).stream())
                 .distinct()
                 .toList();
         Map<TopicPartition, Long> ends = topics.stableOffsets(changelogs(all));
-        for (PlannedTask task : all) {
+        for (TaskSpec task : all) {
             Optional<TaskView> view = tasks.view(task.id());
             for (String store : task.subTopology().stores()) {
                 changelog(task, store)
@@ -208,15 +208,15 @@ public final class MetadataQueries {
         return lags;
     }
 
-    private Set<TopicPartition> changelogs(List<PlannedTask> all) {
+    private Set<TopicPartition> changelogs(List<TaskSpec> all) {
         Set<TopicPartition> changelogs = new HashSet<>();
-        for (PlannedTask task : all) {
+        for (TaskSpec task : all) {
             task.subTopology().stores().forEach(store -> changelog(task, store).ifPresent(changelogs::add));
         }
         return changelogs;
     }
 
-    private Optional<TopicPartition> changelog(PlannedTask task, String store) {
+    private Optional<TopicPartition> changelog(TaskSpec task, String store) {
         StoreNode node = stores.required(store);
         return node.changelog()
                 .map(topic -> new TopicPartition(
@@ -259,7 +259,7 @@ public final class MetadataQueries {
     private ThreadMetadata worker(WorkerTasks worker, Map<TopicPartition, Long> ends) {
         Set<TaskMetadata> active = new HashSet<>();
         boolean ready = true;
-        for (PlannedTask task : worker.tasks()) {
+        for (TaskSpec task : worker.tasks()) {
             Optional<TaskView> view = tasks.view(task.id());
             ready &= view.isPresent() && view.get().isCurrent();
             Map<TopicPartition, Long> reachable = new HashMap<>(ends);

@@ -1,7 +1,7 @@
 package io.streamwright.runtime.query;
 
 import io.streamwright.StoreQueryParameters;
-import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.errors.InvalidStateStorePartitionException;
 import io.streamwright.errors.StateStoreMigratedException;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoreQueries {
     private final Blueprint program;
     private final LocalTasks tasks;
-    private final AppStanding standing;
+    private final AppStatus standing;
     private final String owner;
     /** An unopened instance of each store, used to check its type. */
     private final Map<String, StateStore> examples = new ConcurrentHashMap<>();
@@ -43,7 +43,7 @@ public final class StoreQueries {
      *
      * @param owner describes this instance in messages
      */
-    public StoreQueries(Blueprint program, LocalTasks tasks, AppStanding standing, String owner) {
+    public StoreQueries(Blueprint program, LocalTasks tasks, AppStatus standing, String owner) {
         this.program = program;
         this.tasks = tasks;
         this.standing = standing;
@@ -110,7 +110,7 @@ public final class StoreQueries {
         }
     }
 
-    private <R> QueryResult<R> ask(PlannedTask task, StateQueryRequest<R> request) {
+    private <R> QueryResult<R> ask(TaskSpec task, StateQueryRequest<R> request) {
         String store = request.getStoreName();
         Optional<TaskView> view = tasks.view(task.id());
         if (view.isEmpty()) {
@@ -168,11 +168,11 @@ public final class StoreQueries {
      *
      * @throws StreamsRebalancingException if they are not known yet
      */
-    List<PlannedTask> tasksOf(String store) {
+    List<TaskSpec> tasksOf(String store) {
         return having(store, tasks.planned());
     }
 
-    private List<PlannedTask> having(String store, Optional<List<PlannedTask>> all) {
+    private List<TaskSpec> having(String store, Optional<List<TaskSpec>> all) {
         return all
                 .orElseThrow(() -> new StreamsRebalancingException(
                         "store " + store + " is not assigned yet, ask again: " + standing.describe()))
@@ -189,18 +189,18 @@ public final class StoreQueries {
      * @throws StreamsRebalancingException before the first assignment
      * @throws InvalidStateStorePartitionException if the partition does not exist or is on another instance
      */
-    private List<PlannedTask> localTasksOf(String store, @Nullable Integer partition, boolean copies) {
-        List<PlannedTask> all = new ArrayList<>(having(store, tasks.own()));
+    private List<TaskSpec> localTasksOf(String store, @Nullable Integer partition, boolean copies) {
+        List<TaskSpec> all = new ArrayList<>(having(store, tasks.own()));
         if (copies) {
             having(store, tasks.copies()).stream()
                     .filter(task -> !all.contains(task))
                     .forEach(all::add);
-            all.sort(Comparator.comparing(PlannedTask::id));
+            all.sort(Comparator.comparing(TaskSpec::id));
         }
         if (partition == null) {
             return all;
         }
-        List<PlannedTask> asked =
+        List<TaskSpec> asked =
                 all.stream().filter(task -> task.id().partition() == partition).toList();
         if (asked.isEmpty()) {
             throw new InvalidStateStorePartitionException(
@@ -231,14 +231,14 @@ public final class StoreQueries {
      *
      * @throws StreamsRebalancingException if the task is not open
      */
-    TaskView open(PlannedTask task, String store) {
+    TaskView open(TaskSpec task, String store) {
         return tasks.view(task.id()).orElseThrow(() -> {
             requireRunning(store);
             return notOpen(task, store);
         });
     }
 
-    private StreamsRebalancingException notOpen(PlannedTask task, String store) {
+    private StreamsRebalancingException notOpen(TaskSpec task, String store) {
         return new StreamsRebalancingException("store " + store + " of task " + task.id()
                 + " is not open, as the task is moving to a worker: ask again. " + standing.describe());
     }
@@ -260,7 +260,7 @@ public final class StoreQueries {
                             "global store " + store + " is not open yet, ask again: " + standing.describe())));
         }
         List<TaskView> views = new ArrayList<>();
-        for (PlannedTask task : localTasksOf(store, partition, copies)) {
+        for (TaskSpec task : localTasksOf(store, partition, copies)) {
             views.add(open(task, store));
         }
         return views;

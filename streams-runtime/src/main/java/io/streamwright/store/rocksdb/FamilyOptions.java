@@ -14,7 +14,7 @@ final class FamilyOptions implements AutoCloseable {
     private final DBOptions database = RocksDbSettings.database();
     private final long writeBufferBytes;
     private final ColumnFamilyOptions house;
-    private final ProgramSettings program;
+    private final ConfigSetters program;
     private final Map<String, ColumnFamilyOptions> ofProgram = new HashMap<>();
 
     /**
@@ -23,7 +23,7 @@ final class FamilyOptions implements AutoCloseable {
      * @param configs the application's configuration, which may name a config setter
      */
     FamilyOptions(long writeBufferBytes, Map<String, Object> configs) {
-        this.program = new ProgramSettings(configs);
+        this.program = new ConfigSetters(configs);
         this.writeBufferBytes = writeBufferBytes;
         this.house = RocksDbSettings.columnFamily(writeBufferBytes);
     }

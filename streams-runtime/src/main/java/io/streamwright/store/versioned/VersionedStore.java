@@ -10,7 +10,7 @@ import io.streamwright.state.VersionedStoreSpec;
 import io.streamwright.store.RowId;
 import io.streamwright.store.StoreSerdes;
 import io.streamwright.store.TypedStore;
-import io.streamwright.store.answer.VersionHistory;
+import io.streamwright.store.query.VersionHistory;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import java.util.ArrayList;

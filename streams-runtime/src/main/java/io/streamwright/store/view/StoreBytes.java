@@ -76,7 +76,7 @@ public interface StoreBytes {
 
     boolean isClosed();
 
-    /** See {@link RecordInWork#leadMs}. */
+    /** See {@link CurrentRecord#leadMs}. */
     default long currentLeadMs() {
         return 0;
     }

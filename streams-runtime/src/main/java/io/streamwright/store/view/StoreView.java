@@ -62,7 +62,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
     @Override
     public synchronized StoreIterator iterate(KeyRange range, boolean forward) {
         requireUsable();
-        ViewIterator iterator = new ViewIterator(this, snapshot.iterate(range, forward), OpeningPlace.find());
+        ViewIterator iterator = new ViewIterator(this, snapshot.iterate(range, forward), IteratorCallSite.find());
         iterators.add(iterator);
         return iterator;
     }

@@ -207,7 +207,7 @@ public final class TaskView {
      * @throws StreamsRebalancingException if the task is opening and {@code stale} is false
      * @throws StateStoreMigratedException if the task was closed
      */
-    public <R extends @Nullable Object> Answer<R> ask(
+    public <R extends @Nullable Object> PositionedResult<R> ask(
             String store, boolean stale, Function<? super StateStore, R> question) {
         ViewedStore asked = stores.get(store);
         if (asked == null) {
@@ -218,7 +218,7 @@ public final class TaskView {
         try (StoreView view = taken) {
             R value = question.apply(asked.typed().apply(view));
             answered = true;
-            return new Answer<>(value, view.consumed());
+            return new PositionedResult<>(value, view.consumed());
         } finally {
             if (!answered) {
                 taken.abandon();

@@ -20,8 +20,8 @@ public record RecordHandlers(
      * Returns handlers that make the same decisions but discard dead letters. These would otherwise be duplicated by
      * every restore of a store, and by every instance that reads a global store.
      */
-    public RecordHandlers withoutLetters() {
-        return UnwrittenLetters.of(this);
+    public RecordHandlers withoutDeadLetters() {
+        return DiscardedDeadLetters.of(this);
     }
 
     /** Returns the setting and class of a handler, for messages. */
@@ -32,6 +32,6 @@ public record RecordHandlers(
             case PRODUCTION -> production;
         };
         return kind.setting() + " "
-                + UnwrittenLetters.unwrap(handler).getClass().getName();
+                + DiscardedDeadLetters.unwrap(handler).getClass().getName();
     }
 }

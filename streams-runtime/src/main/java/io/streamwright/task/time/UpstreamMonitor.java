@@ -2,7 +2,7 @@ package io.streamwright.task.time;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Clock;
@@ -47,7 +47,7 @@ public final class UpstreamMonitor {
     private static final long MAX_BACKLOG = 500_000;
 
     private final Blueprint topology;
-    private final Supplier<List<PlannedTask>> tasks;
+    private final Supplier<List<TaskSpec>> tasks;
     private final String applicationId;
     private final TimeSettings settings;
     private final LogTopics topics;
@@ -71,7 +71,7 @@ public final class UpstreamMonitor {
      */
     public UpstreamMonitor(
             Blueprint topology,
-            Supplier<List<PlannedTask>> tasks,
+            Supplier<List<TaskSpec>> tasks,
             String applicationId,
             TimeSettings settings,
             LogTopics topics,
@@ -92,7 +92,7 @@ public final class UpstreamMonitor {
     }
 
     WatermarkPlan plan() {
-        List<PlannedTask> current = tasks.get();
+        List<TaskSpec> current = tasks.get();
         if (!plan.isFor(current)) {
             plan = new WatermarkPlan(topology, current, applicationId, settings);
         }

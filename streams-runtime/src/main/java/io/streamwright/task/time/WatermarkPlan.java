@@ -3,7 +3,7 @@ package io.streamwright.task.time;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
-import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.topology.Blueprint;
 import java.util.Collections;
@@ -20,19 +20,19 @@ import org.apache.kafka.common.TopicPartition;
 final class WatermarkPlan {
     private final Map<Integer, TimeFlow> flows = new HashMap<>();
     private final ListMultimap<String, Writer> writers = ArrayListMultimap.create();
-    private final ListMultimap<String, PlannedTask> readers = ArrayListMultimap.create();
+    private final ListMultimap<String, TaskSpec> readers = ArrayListMultimap.create();
 
     /** The topics behind which time matters, upstream first. */
     private final Set<String> tracked = new LinkedHashSet<>();
 
     private final Set<String> watermarked = new HashSet<>();
     private final Set<TopicPartition> partitions = new HashSet<>();
-    private final List<PlannedTask> tasks;
+    private final List<TaskSpec> tasks;
 
-    WatermarkPlan(Blueprint topology, List<PlannedTask> tasks, String applicationId, TimeSettings settings) {
+    WatermarkPlan(Blueprint topology, List<TaskSpec> tasks, String applicationId, TimeSettings settings) {
         this.tasks = tasks;
         topology.subTopologies().forEach(part -> flows.put(part.id(), new TimeFlow(part, topology, applicationId)));
-        for (PlannedTask task : tasks) {
+        for (TaskSpec task : tasks) {
             TimeFlow flow = flow(task.id());
             task.inputs().keySet().forEach(input -> readers.put(input.topic(), task));
             for (String topic : flow.outputTopics()) {
@@ -41,7 +41,7 @@ final class WatermarkPlan {
                 writers.put(topic, new Writer(task.id(), topic, Set.copyOf(inputs)));
             }
         }
-        for (PlannedTask task : tasks) {
+        for (TaskSpec task : tasks) {
             if (settings.watermarks() && flow(task.id()).usesTime()) {
                 task.inputs().keySet().forEach(input -> track(input.topic(), settings));
             }
@@ -73,7 +73,7 @@ final class WatermarkPlan {
     }
 
     @SuppressWarnings("ReferenceEquality") // a plan's list is replaced as a whole, and comparing it would be slow
-    boolean isFor(List<PlannedTask> current) {
+    boolean isFor(List<TaskSpec> current) {
         return tasks == current;
     }
 
@@ -114,7 +114,7 @@ final class WatermarkPlan {
     }
 
     private boolean isBufferedInMemory(String topic) {
-        PlannedTask reader = readers.get(topic).get(0);
+        TaskSpec reader = readers.get(topic).get(0);
         return flow(reader.id()).buffersInMemory()
                 || flow(reader.id()).outputTopics().stream()
                         .anyMatch(next -> feeds(topic, next) && isBufferedInMemory(next));

@@ -7,7 +7,7 @@ import com.google.common.collect.Maps;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
-import io.streamwright.assign.PlannedTask;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Suppressed;
@@ -48,7 +48,7 @@ class UpstreamMonitorTest implements Clock {
     private final InputWatermark watermark = new InputWatermark(List.of(queue), 0, new SavedTimes());
 
     private Blueprint topology;
-    private List<PlannedTask> tasks;
+    private List<TaskSpec> tasks;
     private UpstreamMonitor monitor;
     private RuntimeException failure;
     private long nowMs;
@@ -209,10 +209,10 @@ class UpstreamMonitorTest implements Clock {
     private void planSources(int partitions) {
         tasks = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
-            tasks.add(new PlannedTask(
+            tasks.add(new TaskSpec(
                     new TaskId(0, partition), topology.subTopologies().get(0), Map.of(source(partition), "source")));
         }
-        tasks.add(new PlannedTask(
+        tasks.add(new TaskSpec(
                 new TaskId(1, 0), topology.subTopologies().get(1), Map.of(SHUFFLED, "shuffle-repartition-source")));
     }
 

@@ -1,7 +1,7 @@
 package io.streamwright.dsl.operator.cogroup;
 
 import io.streamwright.dsl.operator.Change;
-import io.streamwright.dsl.operator.HandedOver;
+import io.streamwright.dsl.operator.CogroupUpdate;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.TableUpdates;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class MergeUpdates<K, V> extends ContextualProcessor<K, HandedOver<K, V>, K, Change<V>>
+public final class MergeUpdates<K, V> extends ContextualProcessor<K, CogroupUpdate<K, V>, K, Change<V>>
         implements EmitOnCommit {
     private final TableRole role;
     private @Nullable TableUpdates<K, V> updates;
@@ -30,7 +30,7 @@ public final class MergeUpdates<K, V> extends ContextualProcessor<K, HandedOver<
         this.role = role;
     }
 
-    public static <K, V> ProcessorSupplier<K, HandedOver<K, V>, K, Change<V>> in(TableRole role) {
+    public static <K, V> ProcessorSupplier<K, CogroupUpdate<K, V>, K, Change<V>> in(TableRole role) {
         return () -> new MergeUpdates<>(role);
     }
 
@@ -41,9 +41,9 @@ public final class MergeUpdates<K, V> extends ContextualProcessor<K, HandedOver<
     }
 
     @Override
-    public void process(Record<K, HandedOver<K, V>> record) {
+    public void process(Record<K, CogroupUpdate<K, V>> record) {
         TableUpdates<K, V> current = Objects.requireNonNull(updates, "updates of a table");
-        HandedOver<K, V> update = record.value();
+        CogroupUpdate<K, V> update = record.value();
         if (!entered) {
             // Registering this late is safe: no update was pending before the first record.
             role.heldBack().ifPresent(heldBack -> current.enter(heldBack, update.store()));

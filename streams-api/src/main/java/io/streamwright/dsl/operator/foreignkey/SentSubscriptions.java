@@ -1,6 +1,6 @@
 package io.streamwright.dsl.operator.foreignkey;
 
-import io.streamwright.dsl.operator.RowsOf;
+import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.dsl.operator.join.TableLookup;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
@@ -31,7 +31,7 @@ public final class SentSubscriptions {
 
     /** Returns a task's subscriptions, emptied because an abort may have undone them. */
     Recent reset(ProcessingContext context) {
-        Recent recent = byTask.computeIfAbsent(RowsOf.upstream(context, leftStore), any -> new Recent());
+        Recent recent = byTask.computeIfAbsent(TableStores.upstream(context, leftStore), any -> new Recent());
         Arrays.fill(recent.slots, null);
         return recent;
     }

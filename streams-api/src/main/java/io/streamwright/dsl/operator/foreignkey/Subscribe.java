@@ -33,7 +33,7 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
     private final boolean keepsUnmatched;
     private final JoinSerdes<K, V, KO> serdes;
     private final SentSubscriptions sent;
-    private @Nullable Asking<K, V, KO> asking;
+    private @Nullable SubscriptionFactory<K, V, KO> asking;
     private JoinSerdes.@Nullable Part<KO> foreignKeys;
 
     private Subscribe(
@@ -65,7 +65,7 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
     @Override
     public void init(ProcessorContext<@Nullable KO, Subscription> context) {
         super.init(context);
-        asking = new Asking<>(foreignKey, serdes, sent, context);
+        asking = new SubscriptionFactory<>(foreignKey, serdes, sent, context);
         foreignKeys = serdes.foreignKeys(context);
     }
 
@@ -122,7 +122,7 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
                         new Record<@Nullable KO, Subscription>(to, subscription, update.timestamp(), update.headers()));
     }
 
-    private Asking<K, V, KO> asking() {
+    private SubscriptionFactory<K, V, KO> asking() {
         return Objects.requireNonNull(asking, "subscriptions of a join");
     }
 }

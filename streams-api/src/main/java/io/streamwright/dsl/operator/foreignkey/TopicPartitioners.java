@@ -27,12 +27,12 @@ public final class TopicPartitioners {
      *
      * @param given the left table's partitioner; null to use the partition that the subscription came from
      */
-    public static <K extends @Nullable Object> StreamPartitioner<K, Answer<?>> ofAnswers(
+    public static <K extends @Nullable Object> StreamPartitioner<K, SubscriptionResponse<?>> ofAnswers(
             @Nullable StreamPartitioner<K, Void> given) {
         return given == null ? (topic, key, answer, count) -> origin(answer) : new ByKey<>(given);
     }
 
-    private static Optional<Set<Integer>> origin(Answer<?> answer) {
+    private static Optional<Set<Integer>> origin(SubscriptionResponse<?> answer) {
         return Optional.ofNullable(answer.partition()).map(Set::of);
     }
 

@@ -1,7 +1,7 @@
 package io.streamwright.dsl.operator.global;
 
 import io.streamwright.dsl.operator.DroppedRecords;
-import io.streamwright.dsl.operator.RowsOf;
+import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.kstream.KeyValueMapper;
 import io.streamwright.kstream.ValueJoinerWithStreamAndMappedKey;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -57,7 +57,7 @@ public final class JoinStreamGlobalTable<K extends @Nullable Object, V, KTable, 
     @Override
     public void init(ProcessorContext<K, VOut> context) {
         super.init(context);
-        rows = RowsOf.table(context, storeName);
+        rows = TableStores.table(context, storeName);
     }
 
     @Override

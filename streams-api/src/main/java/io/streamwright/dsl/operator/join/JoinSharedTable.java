@@ -1,9 +1,9 @@
 package io.streamwright.dsl.operator.join;
 
 import io.streamwright.dsl.operator.Change;
-import io.streamwright.dsl.operator.RowsOf;
 import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.operator.TableRole;
+import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.Processor;
@@ -64,7 +64,7 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
         if (!(record.value() instanceof SideUpdate update)) {
             emitNextCollected(record);
         } else if (awaitSharedTable(record)) {
-            Object id = RowsOf.serialized(RowsOf.upstream(context(), keyStore))
+            Object id = TableStores.serialized(TableStores.upstream(context(), keyStore))
                     .row(record.key())
                     .id();
             collected.computeIfAbsent(id, any -> new Sides()).add(update);

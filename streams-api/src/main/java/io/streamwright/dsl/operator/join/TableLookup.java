@@ -1,9 +1,9 @@
 package io.streamwright.dsl.operator.join;
 
-import io.streamwright.dsl.operator.HeldBack;
 import io.streamwright.dsl.operator.RowOperation;
-import io.streamwright.dsl.operator.RowsOf;
 import io.streamwright.dsl.operator.StoredTable;
+import io.streamwright.dsl.operator.TableStores;
+import io.streamwright.dsl.operator.UnforwardedUpdates;
 import io.streamwright.dsl.operator.WindowedTable;
 import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.kstream.Windowed;
@@ -94,9 +94,9 @@ public final class TableLookup<K extends @Nullable Object, V> {
      *     the tombstone is forwarded
      */
     public static <K extends @Nullable Object, V> TableLookup<K, V> in(
-            String storeName, HeldBack heldBack, OptionalLong timeToLiveMs) {
+            String storeName, UnforwardedUpdates heldBack, OptionalLong timeToLiveMs) {
         return new TableLookup<>(Set.of(storeName), (context, moment) -> {
-            StateStore store = RowsOf.table(context, storeName);
+            StateStore store = TableStores.table(context, storeName);
             return switch (moment) {
                 case NEWEST -> new InStore<K, V>(store, context, timeToLiveMs);
                 case PASSED_ON -> key -> StoredTable.passedOn(store, heldBack, key);
@@ -105,10 +105,10 @@ public final class TableLookup<K extends @Nullable Object, V> {
     }
 
     /** For an aggregation that emits on close: other tables do not see the rows that it has yet to emit. */
-    public TableLookup<K, V> emittedOnClose(WindowedTable table, HeldBack heldBack) {
+    public TableLookup<K, V> emittedOnClose(WindowedTable table, UnforwardedUpdates heldBack) {
         return new TableLookup<>(stores, (context, moment) -> {
             Rows<K, V> rows = opening.open(context, moment);
-            StateStore store = RowsOf.table(context, table.store());
+            StateStore store = TableStores.table(context, table.store());
             long afterEndMs = table.closing().includesEnd() ? 1 : 0;
             Rows<K, V> emitted = key -> key instanceof Windowed<?> windowed
                             && heldBack.emissionOf(store)

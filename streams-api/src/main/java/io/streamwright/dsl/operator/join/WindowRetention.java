@@ -1,6 +1,6 @@
 package io.streamwright.dsl.operator.join;
 
-import io.streamwright.dsl.operator.RowsOf;
+import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.dsl.operator.UpstreamWindows;
 import io.streamwright.dsl.operator.WindowedTable;
 import io.streamwright.processor.api.ProcessingContext;
@@ -25,7 +25,7 @@ public record WindowRetention(String holder, List<WindowedTable> lookedUp, Optio
     public void update(ProcessingContext context) {
         for (WindowedTable table : lookedUp) {
             long endMs = input.isEmpty() ? -1 : input.get().settledEndMs(context, any -> true);
-            if (RowsOf.upstream(context, table.store()) instanceof ExpiringStore store) {
+            if (TableStores.upstream(context, table.store()) instanceof ExpiringStore store) {
                 store.retainFrom(holder, table.closing().firstEndingAfter().applyAsLong(endMs));
             }
         }

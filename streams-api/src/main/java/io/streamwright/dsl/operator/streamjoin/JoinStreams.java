@@ -3,7 +3,7 @@ package io.streamwright.dsl.operator.streamjoin;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
-import io.streamwright.dsl.operator.RowsOf;
+import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.dsl.operator.window.StreamTime;
 import io.streamwright.kstream.ValueJoinerWithKey;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -37,7 +37,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
     private static final Logger logger = LoggerFactory.getLogger(JoinStreams.class);
 
     private final StreamJoinWork<K, V1, V2, VOut> work;
-    private final JoinReach reach;
+    private final JoinBounds reach;
     private final JoinSide side;
     private final ValueJoinerWithKey<@Nullable K, @Nullable V, @Nullable VOther, VOut> joiner;
     private @Nullable Opened<K, V1, V2, VOther> opened;
@@ -63,7 +63,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
             return;
         }
         long observedMs =
-                Math.max(StreamTime.in(others.store()), StreamTime.in(RowsOf.upstream(context, work.store(side))));
+                Math.max(StreamTime.in(others.store()), StreamTime.in(TableStores.upstream(context, work.store(side))));
         OperatorClock clock = Clocks.open(
                 context,
                 pending.name(),

@@ -24,13 +24,15 @@ final class JoinWithSelf<K, V, VOut extends @Nullable Object>
         extends ContextualProcessor<@Nullable K, Kept<V>, @Nullable K, VOut> {
     private static final Logger logger = LoggerFactory.getLogger(JoinWithSelf.class);
 
-    private final JoinReach reach;
+    private final JoinBounds reach;
     private final ValueJoinerWithKey<@Nullable K, @Nullable V, @Nullable V, VOut> joiner;
     private final String storeName;
     private @Nullable KeptRecords<K, V> store;
 
     JoinWithSelf(
-            JoinReach reach, ValueJoinerWithKey<@Nullable K, @Nullable V, @Nullable V, VOut> joiner, String storeName) {
+            JoinBounds reach,
+            ValueJoinerWithKey<@Nullable K, @Nullable V, @Nullable V, VOut> joiner,
+            String storeName) {
         this.reach = reach;
         this.joiner = joiner;
         this.storeName = storeName;

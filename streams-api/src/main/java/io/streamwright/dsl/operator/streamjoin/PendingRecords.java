@@ -29,7 +29,7 @@ final class PendingRecords<K, V1, V2> {
 
     private final KeyValueStore<Bytes, byte[]> store;
     private final EarliestClose earliestClose;
-    private final JoinReach reach;
+    private final JoinBounds reach;
     private final OperatorClock clock;
     private final String serdeTopic;
     private final Serdes<K, V1, V2> serdes;
@@ -42,7 +42,7 @@ final class PendingRecords<K, V1, V2> {
     private PendingRecords(
             KeyValueStore<Bytes, byte[]> store,
             EarliestClose earliestClose,
-            JoinReach reach,
+            JoinBounds reach,
             OperatorClock clock,
             String serdeTopic,
             Serdes<K, V1, V2> serdes) {
@@ -55,7 +55,7 @@ final class PendingRecords<K, V1, V2> {
     }
 
     static <K, V1, V2> PendingRecords<K, V1, V2> open(
-            ProcessorContext<?, ?> context, PendingStore<K, V1, V2> described, JoinReach reach, OperatorClock clock) {
+            ProcessorContext<?, ?> context, PendingStore<K, V1, V2> described, JoinBounds reach, OperatorClock clock) {
         KeyValueStore<Bytes, byte[]> store = context.getStateStore(described.name());
         EarliestClose earliestClose = described.closes().of(store);
         earliestClose.forget(); // an abort may have invalidated the bound

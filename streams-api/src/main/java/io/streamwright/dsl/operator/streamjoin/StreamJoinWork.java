@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the processors of one stream-stream join. Immutable except for the shared {@link EarliestCloses}. */
 public final class StreamJoinWork<K, V1, V2, VOut extends @Nullable Object> {
-    private final JoinReach reach;
+    private final JoinBounds reach;
     private final ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner;
     private final String leftStore;
     private final String rightStore;
     private final @Nullable PendingStore<K, V1, V2> pending;
 
     private StreamJoinWork(
-            JoinReach reach,
+            JoinBounds reach,
             ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner,
             String leftStore,
             String rightStore,
@@ -28,7 +28,7 @@ public final class StreamJoinWork<K, V1, V2, VOut extends @Nullable Object> {
 
     /** Creates a join without a store for unmatched records. */
     public static <K, V1, V2, VOut extends @Nullable Object> StreamJoinWork<K, V1, V2, VOut> of(
-            JoinReach reach,
+            JoinBounds reach,
             ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner,
             String leftStore,
             String rightStore) {
@@ -63,7 +63,7 @@ public final class StreamJoinWork<K, V1, V2, VOut extends @Nullable Object> {
         return () -> new JoinWithSelf<>(reach, ofOneStream, leftStore);
     }
 
-    JoinReach reach() {
+    JoinBounds reach() {
         return reach;
     }
 

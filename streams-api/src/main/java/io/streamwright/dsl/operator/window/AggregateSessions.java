@@ -7,8 +7,8 @@ import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.RowUpdate;
-import io.streamwright.dsl.operator.RowsOf;
 import io.streamwright.dsl.operator.TableRole;
+import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.dsl.operator.TableUpdates;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.SessionWindow;
@@ -79,7 +79,7 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
     @Override
     public void init(ProcessorContext<Windowed<K>, Change<A>> context) {
         super.init(context);
-        SessionStore<K, A> store = RowsOf.table(context, role.store().orElseThrow());
+        SessionStore<K, A> store = TableStores.table(context, role.store().orElseThrow());
         TableUpdates<Windowed<K>, A> updates = TableUpdates.of(context, role);
         role.heldBack().ifPresent(heldBack -> updates.enter(heldBack, store));
         OperatorClock clock = Clocks.open(
@@ -170,7 +170,7 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
             current.store.put(session, after);
             return;
         }
-        TableStore<Windowed<K>, A> rows = RowsOf.serialized(current.store);
+        TableStore<Windowed<K>, A> rows = TableStores.serialized(current.store);
         long endMs = session.window().end();
         current.updates.send(
                 cause.withKey(session).withTimestamp(endMs),

@@ -1,8 +1,8 @@
 package io.streamwright.dsl.operator.window;
 
 import io.streamwright.KeyValue;
-import io.streamwright.dsl.operator.HeldBack;
 import io.streamwright.dsl.operator.TableRole;
+import io.streamwright.dsl.operator.UnforwardedUpdates;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the keys
  * @param <S> the stored values
  */
-final class FinalResults<K, S> implements AutoCloseable, HeldBack.Emission {
+final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emission {
     private static final String FROM = "from";
     private static final String ROWS_DONE = "rows-done";
 

@@ -4,8 +4,8 @@ import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.RowUpdate;
-import io.streamwright.dsl.operator.RowsOf;
 import io.streamwright.dsl.operator.TableRole;
+import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.dsl.operator.TableUpdates;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Window;
@@ -45,8 +45,8 @@ final class WindowRows<K, V extends @Nullable Object, A> {
             AggregateStep<K, V, A> adding,
             EmitStrategy.StrategyType emission) {
         this.context = context;
-        this.store = RowsOf.table(context, role.store().orElseThrow());
-        this.rows = RowsOf.serialized(store);
+        this.store = TableStores.table(context, role.store().orElseThrow());
+        this.rows = TableStores.serialized(store);
         this.updates = TableUpdates.of(context, role);
         this.adding = adding;
         this.closed = new ClosedWindows<>(windowing, store, context);

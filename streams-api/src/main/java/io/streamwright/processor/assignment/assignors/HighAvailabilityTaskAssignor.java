@@ -59,7 +59,7 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
         ProcessLoads loads = new ProcessLoads(applicationState.kafkaStreamsStates(false));
         Map<TaskId, ProcessId> targets = targets(applicationState, lags, loads);
         Map<TaskId, ProcessId> homes = homes(applicationState, lags, targets);
-        Map<ProcessId, KafkaStreamsAssignment> assignments = Answers.of(applicationState, homes);
+        Map<ProcessId, KafkaStreamsAssignment> assignments = AssignmentSteps.of(applicationState, homes);
         placeStandbys(applicationState, lags, loads, assignments);
         List<TaskId> waiting = targets.entrySet().stream()
                 .filter(entry -> !entry.getValue().equals(homes.get(entry.getKey())))
@@ -67,7 +67,7 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
                 .toList();
         warmUp(applicationState, lags, waiting, targets, assignments);
         long waitMs = applicationState.assignmentConfigs().probingRebalanceIntervalMs();
-        return Answers.answer(
+        return AssignmentSteps.answer(
                 assignments, waiting.isEmpty() ? null : clock.instant().plusMillis(waitMs));
     }
 
@@ -75,7 +75,7 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
     private static Map<TaskId, ProcessId> targets(ApplicationState application, ReplicaLags lags, ProcessLoads loads) {
         ActivePlacement placement = new ActivePlacement(loads, lags::distance);
         Map<TaskId, ProcessId> targets = new TreeMap<>();
-        boolean minimisesTraffic = Answers.minimisesTraffic(application);
+        boolean minimisesTraffic = AssignmentSteps.minimisesTraffic(application);
         for (Set<TaskId> tasks : List.of(lags.tasksWithChangelog(), lags.tasksWithout())) {
             Map<TaskId, ProcessId> owners = lags.homesToKeep(tasks);
             owners.forEach(placement::keep);
@@ -85,11 +85,11 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
         }
         targets.putAll(placement.homes());
         if (minimisesTraffic) {
-            Map<ProcessId, KafkaStreamsAssignment> assignments = Answers.of(application, targets);
+            Map<ProcessId, KafkaStreamsAssignment> assignments = AssignmentSteps.of(application, targets);
             TaskAssignmentUtils.optimizeRackAwareActiveTasks(
                     costs(application).forTasks(lags.tasksWithChangelog()), assignments);
             TaskAssignmentUtils.optimizeRackAwareActiveTasks(
-                    Answers.costsWithoutState(application).forTasks(lags.tasksWithout()), assignments);
+                    AssignmentSteps.costsWithoutState(application).forTasks(lags.tasksWithout()), assignments);
             assignments.forEach(
                     (process, assignment) -> assignment.tasks().keySet().forEach(task -> targets.put(task, process)));
         }
@@ -115,10 +115,10 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
             ReplicaLags lags,
             ProcessLoads loads,
             Map<ProcessId, KafkaStreamsAssignment> assignments) {
-        Answers.placeStandbys(
+        AssignmentSteps.placeStandbys(
                 new StandbyPlacement(application, assignments, loads, lags::distanceOfStandby),
                 assignments,
-                Answers.minimisesTraffic(application) ? costs(application) : null);
+                AssignmentSteps.minimisesTraffic(application) ? costs(application) : null);
     }
 
     /** Assigns warm-up replicas to targets that have no standby of their task, smallest lag first. */

@@ -60,18 +60,20 @@ public class StickyTaskAssignor implements TaskAssignor {
         if (!mustPreserveActiveTaskAssignment) {
             active.balance(tasks);
         }
-        Map<ProcessId, KafkaStreamsAssignment> assignments = Answers.of(applicationState, active.homes());
-        boolean minimisesTraffic = !mustPreserveActiveTaskAssignment && Answers.minimisesTraffic(applicationState);
+        Map<ProcessId, KafkaStreamsAssignment> assignments = AssignmentSteps.of(applicationState, active.homes());
+        boolean minimisesTraffic =
+                !mustPreserveActiveTaskAssignment && AssignmentSteps.minimisesTraffic(applicationState);
         RackAwareOptimizationParams costs = costs(applicationState);
         if (minimisesTraffic) {
             TaskAssignmentUtils.optimizeRackAwareActiveTasks(costs.forStatefulTasks(), assignments);
-            TaskAssignmentUtils.optimizeRackAwareActiveTasks(Answers.costsWithoutState(applicationState), assignments);
+            TaskAssignmentUtils.optimizeRackAwareActiveTasks(
+                    AssignmentSteps.costsWithoutState(applicationState), assignments);
         }
-        Answers.placeStandbys(
+        AssignmentSteps.placeStandbys(
                 new StandbyPlacement(applicationState, assignments, loads, previous::distanceOfStandby),
                 assignments,
                 minimisesTraffic ? costs : null);
-        return Answers.answer(assignments, mustPreserveActiveTaskAssignment ? Instant.EPOCH : null);
+        return AssignmentSteps.answer(assignments, mustPreserveActiveTaskAssignment ? Instant.EPOCH : null);
     }
 
     private static RackAwareOptimizationParams costs(ApplicationState application) {

@@ -35,8 +35,9 @@ final class ForeignKeyFormatsTest {
     private final SubscriptionSerde subscriptions = new SubscriptionSerde();
     private final SubscriptionWrapperSerde<String> theirSubscriptions =
             new SubscriptionWrapperSerde<>(() -> "pseudo", Serdes.String());
-    private final AnswerSerializer<String> answerSerializer = new AnswerSerializer<>(new StringSerializer());
-    private final AnswerDeserializer<String> answerDeserializer = new AnswerDeserializer<>(new StringDeserializer());
+    private final ResponseSerializer<String> answerSerializer = new ResponseSerializer<>(new StringSerializer());
+    private final ResponseDeserializer<String> answerDeserializer =
+            new ResponseDeserializer<>(new StringDeserializer());
     private final SubscriptionResponseWrapperSerde<String> theirAnswers =
             new SubscriptionResponseWrapperSerde<>(Serdes.String());
 
@@ -51,11 +52,11 @@ final class ForeignKeyFormatsTest {
     }
 
     @Provide
-    Arbitrary<Answer<String>> answers() {
+    Arbitrary<SubscriptionResponse<String>> answers() {
         // A value without bytes cannot be told from none, there as here.
         Arbitrary<String> values =
                 Arbitraries.strings().ofMinLength(1).ofMaxLength(20).injectNull(0.2);
-        return Combinators.combine(hashes(), values).as((hash, value) -> new Answer<>(hash, value, null));
+        return Combinators.combine(hashes(), values).as((hash, value) -> new SubscriptionResponse<>(hash, value, null));
     }
 
     private static Arbitrary<RowHash> hashes() {
@@ -116,7 +117,7 @@ final class ForeignKeyFormatsTest {
     }
 
     @Property
-    void answer_hasTheBytesOfKafkaStreams_andIsReadAsWritten(@ForAll("answers") Answer<String> answer) {
+    void answer_hasTheBytesOfKafkaStreams_andIsReadAsWritten(@ForAll("answers") SubscriptionResponse<String> answer) {
         // given
         SubscriptionResponseWrapper<String> theirs =
                 new SubscriptionResponseWrapper<>(halves(answer.rowHash()), answer.foreignValue(), 3);
@@ -169,9 +170,9 @@ final class ForeignKeyFormatsTest {
     @Example
     void valueWithoutASerde_isRefusedWithTheRemedy_andWithOneByDefaultWritten() {
         // given
-        AnswerSerializer<String> serializer = new AnswerSerializer<>(null);
-        AnswerDeserializer<String> deserializer = new AnswerDeserializer<>(null);
-        Answer<String> answer = new Answer<>(new RowHash(1, 2), "value", null);
+        ResponseSerializer<String> serializer = new ResponseSerializer<>(null);
+        ResponseDeserializer<String> deserializer = new ResponseDeserializer<>(null);
+        SubscriptionResponse<String> answer = new SubscriptionResponse<>(new RowHash(1, 2), "value", null);
         byte[] written = answerSerializer.serialize(TOPIC, headers, answer);
         assertThatThrownBy(() -> serializer.serialize(TOPIC, headers, answer))
                 .isInstanceOf(ConfigException.class)

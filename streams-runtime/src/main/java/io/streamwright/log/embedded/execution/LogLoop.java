@@ -132,7 +132,7 @@ public final class LogLoop {
     }
 
     private void round(List<LogRequest> requests, long nowMs) {
-        LogRound round = new LogRound(storage, tail, faults);
+        GroupCommit round = new GroupCommit(storage, tail, faults);
         int answered = 0;
         try {
             ProtocolExecutor executor = executor(state(nowMs), round, nowMs);
@@ -158,7 +158,7 @@ public final class LogLoop {
         }
     }
 
-    private ProtocolExecutor executor(LogState current, LogRound round, long nowMs) {
+    private ProtocolExecutor executor(LogState current, GroupCommit round, long nowMs) {
         return new ProtocolExecutor(current, round, topics, members, steps, faults, nowMs);
     }
 
@@ -182,7 +182,7 @@ public final class LogLoop {
             storage.recover();
         }
         LogState recovered = LogRecovery.recover(storage, topics, limits.coordinator());
-        LogRound round = new LogRound(storage, tail, faults);
+        GroupCommit round = new GroupCommit(storage, tail, faults);
         ProtocolExecutor executor = executor(recovered, round, nowMs);
         int epoch = executor.start();
         recovered
@@ -237,7 +237,7 @@ public final class LogLoop {
         if (present == null) {
             return;
         }
-        LogRound round = new LogRound(storage, tail, faults);
+        GroupCommit round = new GroupCommit(storage, tail, faults);
         present.partitions().stream().filter(HostedPartition::isAheadOfSnapshot).forEach(round::snapshot);
         round.requireSync();
         round.flush();

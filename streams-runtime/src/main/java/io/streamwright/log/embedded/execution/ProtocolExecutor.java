@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProtocolExecutor {
     private final LogState state;
-    private final LogRound round;
+    private final GroupCommit round;
     private final PublishedTopics topics;
     private final Set<String> members;
     private final WriteSteps steps;
@@ -53,7 +53,7 @@ public final class ProtocolExecutor {
      */
     ProtocolExecutor(
             LogState state,
-            LogRound round,
+            GroupCommit round,
             PublishedTopics topics,
             Set<String> members,
             WriteSteps steps,
@@ -72,7 +72,7 @@ public final class ProtocolExecutor {
         return state;
     }
 
-    LogRound round() {
+    GroupCommit round() {
         return round;
     }
 

@@ -1,0 +1,54 @@
+package io.streamwright.examples.ledger;
+
+import io.streamwright.Topology;
+import io.streamwright.state.Stores;
+import java.util.List;
+import org.apache.kafka.common.serialization.IntegerDeserializer;
+import org.apache.kafka.common.serialization.IntegerSerializer;
+import org.apache.kafka.common.serialization.Serdes;
+
+/**
+ * The ledger topology. A payment takes two steps, since payer and payee may be in different partitions.
+ *
+ * <p>The payer's task accepts the payment, debits the payer and emits a credit keyed by payee, all in one transaction.
+ * The payee's task then applies the credit exactly once. Between the two steps, the money is in transit on the credits
+ * topic.
+ */
+final class LedgerTopology {
+    static final String APPLICATION_ID = "ledger";
+    /** Payment requests, keyed by payer. */
+    static final String PAYMENTS = "payments";
+    /** Accepted payments, keyed by payer. */
+    static final String ACCEPTED = "accepted";
+    /** Payments rejected for insufficient funds, keyed by payer. */
+    static final String REJECTED = "rejected";
+    /** Accepted payments, keyed by payee. */
+    static final String CREDITS = "credits";
+
+    static final List<String> TOPICS = List.of(PAYMENTS, ACCEPTED, REJECTED, CREDITS);
+
+    /** The store of balances in cents, keyed and partitioned by account number. */
+    static final String BALANCES = "balances";
+
+    static final String BALANCES_CHANGELOG = APPLICATION_ID + "-" + BALANCES + "-changelog";
+
+    private LedgerTopology() {}
+
+    static Topology topology() {
+        var account = new IntegerDeserializer();
+        var accountOut = new IntegerSerializer();
+        return new Topology()
+                .addSource("requested", account, new PaymentDeserializer(), PAYMENTS)
+                .addProcessor("debit", Debit::new, "requested")
+                .addSource("credited", account, new PaymentDeserializer(), CREDITS)
+                .addProcessor("credit", Credit::new, "credited")
+                .addStateStore(
+                        Stores.keyValueStoreBuilder(
+                                Stores.persistentKeyValueStore(BALANCES), Serdes.Integer(), Serdes.Long()),
+                        "debit",
+                        "credit")
+                .addSink(ACCEPTED, ACCEPTED, accountOut, new PaymentSerializer(), "debit")
+                .addSink(REJECTED, REJECTED, accountOut, new PaymentSerializer(), "debit")
+                .addSink(CREDITS, CREDITS, accountOut, new PaymentSerializer(), "debit");
+    }
+}

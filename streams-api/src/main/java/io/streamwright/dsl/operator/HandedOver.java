@@ -1,9 +1,0 @@
-package io.streamwright.dsl.operator;
-
-import io.streamwright.processor.StateStore;
-
-/**
- * An update that a cogroup aggregator passes to the merge node, together with the shared store. The enclosing record
- * has the timestamp of the input record.
- */
-public record HandedOver<K, V>(RowUpdate<K, V> update, StateStore store) {}

@@ -1,0 +1,47 @@
+package io.streamwright.dsl.operator;
+
+import io.streamwright.processor.api.ProcessingContext;
+import io.streamwright.topology.RowsByTime;
+import java.util.List;
+
+/**
+ * Applies a table's time to live: a row expires when stream time reaches its timestamp plus the time to live.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class RowExpiry<K> {
+    private final ProcessingContext context;
+    private final RowsByTime<K> rows;
+    private final long timeToLiveMs;
+
+    RowExpiry(ProcessingContext context, RowsByTime<K> rows, long timeToLiveMs) {
+        this.context = context;
+        this.rows = rows;
+        this.timeToLiveMs = timeToLiveMs;
+    }
+
+    /** Returns whether a row with this timestamp has expired. */
+    static boolean isOver(long timestamp, ProcessingContext context, long timeToLiveMs) {
+        return timestamp <= context.currentStreamTimeMs() - timeToLiveMs;
+    }
+
+    boolean isOver(long timestamp) {
+        return isOver(timestamp, context, timeToLiveMs);
+    }
+
+    /** Returns the keys of expired rows, oldest first. */
+    List<K> over(int maxKeys) {
+        return rows.keysNotAfter(context.currentStreamTimeMs() - timeToLiveMs, maxKeys);
+    }
+
+    /** Returns the stream time at which a row with this timestamp expires. */
+    long endOf(long timestamp) {
+        return timestamp + timeToLiveMs;
+    }
+
+    /** Returns the log message for dropping an update that has already expired. */
+    String lateness(String store, long timestamp) {
+        return "an update of store " + store + " is older than the time to live: row timestamp=" + timestamp
+                + " streamTime=" + context.currentStreamTimeMs() + " timeToLive=" + timeToLiveMs;
+    }
+}

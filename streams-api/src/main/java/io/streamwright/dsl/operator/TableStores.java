@@ -1,0 +1,37 @@
+package io.streamwright.dsl.operator;
+
+import io.streamwright.processor.StateStore;
+import io.streamwright.processor.api.ProcessingContext;
+import io.streamwright.state.KeepsHeaders;
+import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.TableStore;
+
+/** Gives operators access to the stores of tables. */
+public final class TableStores {
+    private TableStores() {}
+
+    /**
+     * Returns a table's store, or its header-less view if it supports headers. Rows written through that view have only
+     * the headers that their serializer adds.
+     */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // as in getStateStore, the caller knows the type
+    public static <S extends StateStore> S table(ProcessingContext context, String store) {
+        return (S) withoutHeaders(context.getStateStore(store));
+    }
+
+    /** Returns the store of a table further upstream in the same task. */
+    public static StateStore upstream(ProcessingContext context, String store) {
+        return withoutHeaders(
+                context instanceof OperatorNotes notes ? notes.taskStore(store) : context.getStateStore(store));
+    }
+
+    private static StateStore withoutHeaders(StateStore store) {
+        return store instanceof KeepsHeaders keeping ? keeping.withoutHeaders() : store;
+    }
+
+    /** Returns the serialized rows of a table's store. */
+    @SuppressWarnings("unchecked") // the store was built for this table
+    public static <K, V> TableStore<K, V> serialized(StateStore store) {
+        return (TableStore<K, V>) store;
+    }
+}

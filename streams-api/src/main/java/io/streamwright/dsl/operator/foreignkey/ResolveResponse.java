@@ -1,0 +1,252 @@
+package io.streamwright.dsl.operator.foreignkey;
+
+import io.streamwright.dsl.operator.foreignkey.Subscription.Request;
+import io.streamwright.dsl.operator.join.TableLookup;
+import io.streamwright.dsl.operator.join.WindowRetention;
+import io.streamwright.kstream.ValueJoiner;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.EmitOnCommit;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.Record;
+import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.DropReason;
+import io.streamwright.topology.OperatorNotes;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns responses to subscriptions into join results, with the larger of both rows' timestamps.
+ *
+ * <p>A response carries the hash of the left value that subscribed. It is compared with the row that was forwarded last, which is the
+ * one that subscribed. If the hashes differ, the response is dropped. That does not prove that a newer one will follow: an inner join
+ * does not answer every subscription, and a serde may write other bytes for the same value (a new schema id, a nonce).
+ *
+ * <p>So the row subscribes again at the commit and demands a response, unless a newer one has arrived or is known to be on its way.
+ * The hash of this renewal is remembered until it is answered, which ends the exchange even if no two serializations are equal. If a
+ * restart forgets it, the row renews once more.
+ *
+ * <p>Confined to the task's thread.
+ *
+ * @param <K> the keys of the left table
+ * @param <V> the values of the left table
+ * @param <KO> the keys of the right table
+ * @param <VO> the values of the right table
+ * @param <VOut> the results
+ */
+public final class ResolveResponse<K, V, KO, VO, VOut>
+        extends ContextualProcessor<K, SubscriptionResponse<VO>, @Nullable Object, @Nullable Object>
+        implements EmitOnCommit {
+    private static final Logger logger = LoggerFactory.getLogger(ResolveResponse.class);
+
+    private final Relation<K, V, KO, VO, VOut> relation;
+    private final TableLookup<K, V> left;
+    private final WindowRetention retention;
+    private final JoinSerdes<K, V, KO> serdes;
+    private final SentSubscriptions sent;
+    private final Children children;
+
+    /** Dropped responses of this transaction that no matching one has followed, by serialized key. */
+    private final Map<Bytes, Dropped> unresolved = new LinkedHashMap<>();
+
+    /** Renewals that await their response, by serialized key. */
+    private final Map<Bytes, Renewal> renewals = new HashMap<>();
+
+    private TableLookup.@Nullable Rows<K, V> rows;
+    private @Nullable SubscriptionFactory<K, V, KO> asking;
+
+    private ResolveResponse(
+            Relation<K, V, KO, VO, VOut> relation,
+            TableLookup<K, V> left,
+            WindowRetention retention,
+            JoinSerdes<K, V, KO> serdes,
+            SentSubscriptions sent,
+            Children children) {
+        this.relation = relation;
+        this.left = left;
+        this.retention = retention;
+        this.serdes = serdes;
+        this.sent = sent;
+        this.children = children;
+    }
+
+    /**
+     * Returns the processor supplier.
+     *
+     * @param retention retains the windows of a windowed left table
+     * @param sent shared by the processors of the join
+     */
+    public static <K, V, KO, VO, VOut>
+            ProcessorSupplier<K, SubscriptionResponse<VO>, @Nullable Object, @Nullable Object> with(
+                    Relation<K, V, KO, VO, VOut> relation,
+                    TableLookup<K, V> left,
+                    WindowRetention retention,
+                    JoinSerdes<K, V, KO> serdes,
+                    SentSubscriptions sent,
+                    Children children) {
+        return () -> new ResolveResponse<>(relation, left, retention, serdes, sent, children);
+    }
+
+    /**
+     * The join's type and functions.
+     *
+     * @param keepsUnmatched whether this is a left join
+     * @param foreignKey extracts the foreign key, which may be null, from a left row
+     * @param joiner receives null for a missing right row
+     */
+    public record Relation<K, V, KO, VO, VOut>(
+            boolean keepsUnmatched,
+            BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey,
+            ValueJoiner<V, @Nullable VO, @Nullable VOut> joiner) {}
+
+    /** The names of the child nodes: the result table, and the sink for renewed subscriptions. */
+    public record Children(String results, String subscriptions) {}
+
+    @Override
+    public void init(ProcessorContext<@Nullable Object, @Nullable Object> context) {
+        super.init(context);
+        rows = left.open(context, TableLookup.Moment.PASSED_ON);
+        retention.update(context);
+        asking = new SubscriptionFactory<>(relation.foreignKey(), serdes, sent, context);
+    }
+
+    @Override
+    public void process(Record<K, SubscriptionResponse<VO>> record) {
+        ValueAndTimestamp<V> row = find(record.key());
+        V value = ValueAndTimestamp.getValueOrNull(row);
+        VO foreignValue = record.value().foreignValue();
+        boolean deletes = foreignValue == null && !relation.keepsUnmatched();
+        Renewal renewal = takeRenewal(record);
+        if (isCurrent(renewal, record, value)
+                || Objects.equals(record.value().rowHash(), asking().hash(record.headers(), value))) {
+            if (!unresolved.isEmpty()) {
+                unresolved.remove(asking().keyBytes(record.headers(), record.key()));
+            }
+            send(
+                    record,
+                    row,
+                    deletes || value == null ? null : relation.joiner().apply(value, foreignValue));
+        } else if ((deletes || renewal != null) && !canHaveResult(record.key(), value)) {
+            send(record, row, null);
+        } else {
+            drop(record, value, deletes || renewal != null);
+        }
+    }
+
+    private @Nullable ValueAndTimestamp<V> find(K key) {
+        return Objects.requireNonNull(rows, "rows of the left table").find(key);
+    }
+
+    /** Removes and returns the renewal that a response answers; null if there is none. */
+    private @Nullable Renewal takeRenewal(Record<K, SubscriptionResponse<VO>> record) {
+        if (renewals.isEmpty()) {
+            return null;
+        }
+        Bytes key = asking().keyBytes(record.headers(), record.key());
+        Renewal renewal = renewals.get(key);
+        return renewal != null && Objects.equals(renewal.hash, record.value().rowHash()) ? renewals.remove(key) : null;
+    }
+
+    /** Returns whether the row still refers to the right row that it renewed its subscription to. */
+    private boolean isCurrent(@Nullable Renewal renewal, Record<K, ?> record, @Nullable V value) {
+        return renewal != null
+                && Objects.equals(renewal.foreignKey, asking().foreignKeyBytes(record.headers(), record.key(), value));
+    }
+
+    private boolean canHaveResult(K key, @Nullable V value) {
+        return relation.keepsUnmatched() ? value != null : asking().foreignKey(key, value) != null;
+    }
+
+    private void drop(Record<K, SubscriptionResponse<VO>> record, @Nullable V value, boolean mayDelete) {
+        // No warning: this is routine for a row that changes quickly, and no result is lost.
+        logger.debug("task={} stale foreign-key response dropped", context().taskId());
+        if (context() instanceof OperatorNotes notes) {
+            notes.dropped(DropReason.SUPERSEDED, "a response for an older value of the row");
+        }
+        Bytes key = asking().keyBytes(record.headers(), record.key());
+        boolean isReplaced = renewals.containsKey(key)
+                || (!mayDelete && asking().isSuperseded(key, record.value().rowHash()));
+        if (!isReplaced && canHaveResult(record.key(), value)) {
+            unresolved.put(key, new Dropped(record.timestamp(), record.headers()));
+        }
+    }
+
+    @Override
+    public void emitPending() {
+        RuntimeException failure = null;
+        for (Map.Entry<Bytes, Dropped> entry : unresolved.entrySet()) {
+            try {
+                renew(entry.getKey(), entry.getValue());
+            } catch (RuntimeException e) { // a handler may let the transaction commit, so the other rows renew first
+                if (failure == null) {
+                    failure = e;
+                } else if (failure != e) {
+                    failure.addSuppressed(e);
+                }
+            }
+        }
+        unresolved.clear();
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @SuppressWarnings("NullAway") // as in send
+    private void renew(Bytes keyBytes, Dropped response) {
+        K key = asking().key(response.headers, keyBytes);
+        ValueAndTimestamp<V> row = find(key);
+
+        if (row == null || !canHaveResult(key, row.value())) {
+            // The row has gone since, and the dropped response may have been the one to delete its result.
+            send(
+                    new Record<>(
+                            key, new SubscriptionResponse<>(null, null, null), response.timestamp, response.headers),
+                    row,
+                    null);
+            return;
+        }
+        Subscription again = asking().subscription(response.headers, key, row.value(), Request.TELL);
+        long timestamp = Math.max(response.timestamp, row.timestamp());
+        context()
+                .forward(
+                        new Record<>(asking().foreignKey(key, row.value()), again, timestamp, response.headers),
+                        children.subscriptions());
+        renewals.put(
+                keyBytes, new Renewal(again.rowHash(), asking().foreignKeyBytes(response.headers, key, row.value())));
+    }
+
+    @SuppressWarnings("NullAway") // NullAway misses the nullable type arguments of the superclass
+    private void send(
+            Record<K, SubscriptionResponse<VO>> record, @Nullable ValueAndTimestamp<V> row, @Nullable VOut result) {
+        context()
+                .forward(
+                        new Record<K, @Nullable VOut>(record.key(), result, later(record, row), record.headers()),
+                        children.results());
+    }
+
+    /** Returns the larger timestamp. That of a suppressed table's row may be unknown (-1). */
+    private static long later(Record<?, ?> answer, @Nullable ValueAndTimestamp<?> row) {
+        return row == null ? answer.timestamp() : Math.max(answer.timestamp(), row.timestamp());
+    }
+
+    private SubscriptionFactory<K, V, KO> asking() {
+        return Objects.requireNonNull(asking, "subscriptions of a join");
+    }
+
+    @Override
+    public void close() {
+        TableLookup.Rows.closeIfOpen(rows);
+    }
+
+    private record Dropped(long timestamp, Headers headers) {}
+
+    private record Renewal(@Nullable RowHash hash, @Nullable Bytes foreignKey) {}
+}

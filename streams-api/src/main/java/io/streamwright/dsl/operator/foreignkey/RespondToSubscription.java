@@ -1,0 +1,91 @@
+package io.streamwright.dsl.operator.foreignkey;
+
+import io.streamwright.dsl.operator.join.TableLookup;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.Record;
+import io.streamwright.state.ValueAndTimestamp;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Responds to a subscription with the right row, using the larger of the two timestamps.
+ *
+ * <p>{@code LEAVE_AND_CLEAR} needs a response only if the right row exists. If that row was deleted, its deletion has
+ * already triggered the response that deletes the result.
+ *
+ * <p>If an update of the right row is still cached, the response carries the last forwarded value. All subscribers are
+ * notified when the update is forwarded.
+ *
+ * <p>Confined to the task's thread.
+ *
+ * @param <K> the left key type
+ * @param <KO> the right key type
+ * @param <VO> the right value type
+ */
+public final class RespondToSubscription<K, KO, VO>
+        extends ContextualProcessor<@Nullable KO, Subscription, K, SubscriptionResponse<VO>> {
+    private final TableLookup<KO, VO> right;
+    private final JoinSerdes<K, ?, KO> serdes;
+    private TableLookup.@Nullable Rows<KO, VO> rows;
+    private JoinSerdes.@Nullable Part<K> primaryKeys;
+
+    private RespondToSubscription(TableLookup<KO, VO> right, JoinSerdes<K, ?, KO> serdes) {
+        this.right = right;
+        this.serdes = serdes;
+    }
+
+    public static <K, KO, VO> ProcessorSupplier<@Nullable KO, Subscription, K, SubscriptionResponse<VO>> from(
+            TableLookup<KO, VO> right, JoinSerdes<K, ?, KO> serdes) {
+        return () -> new RespondToSubscription<>(right, serdes);
+    }
+
+    @Override
+    public void init(ProcessorContext<K, SubscriptionResponse<VO>> context) {
+        super.init(context);
+        rows = right.open(context, TableLookup.Moment.PASSED_ON);
+        primaryKeys = serdes.primaryKeys(context);
+    }
+
+    @Override
+    public void process(Record<@Nullable KO, Subscription> record) {
+        ValueAndTimestamp<VO> row = row(record.key());
+        switch (record.value().request()) {
+            case LEAVE -> {}
+            case LEAVE_AND_CLEAR -> {
+                if (row != null) {
+                    answer(record, row, null);
+                }
+            }
+            case TELL -> answer(record, row, ValueAndTimestamp.getValueOrNull(row));
+            case TELL_IF_FOUND -> {
+                if (row != null) {
+                    answer(record, row, row.value());
+                }
+            }
+        }
+    }
+
+    private @Nullable ValueAndTimestamp<VO> row(@Nullable KO key) {
+        return key == null
+                ? null
+                : Objects.requireNonNull(rows, "rows of the right table").find(key);
+    }
+
+    private void answer(
+            Record<@Nullable KO, Subscription> record, @Nullable ValueAndTimestamp<VO> row, @Nullable VO told) {
+        Subscription subscription = record.value();
+        K key = Objects.requireNonNull(primaryKeys, "serde of keys")
+                .read(record.headers(), subscription.primaryKey().get());
+        long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
+        SubscriptionResponse<VO> answer =
+                new SubscriptionResponse<>(subscription.rowHash(), told, subscription.partition());
+        context().forward(new Record<>(key, answer, timestamp, record.headers()));
+    }
+
+    @Override
+    public void close() {
+        TableLookup.Rows.closeIfOpen(rows);
+    }
+}

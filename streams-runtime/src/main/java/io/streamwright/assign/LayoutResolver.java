@@ -1,0 +1,161 @@
+package io.streamwright.assign;
+
+import io.streamwright.errors.MisconfiguredInternalTopicException;
+import io.streamwright.errors.MissingSourceTopicException;
+import io.streamwright.errors.TopologyException;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.processor.TaskId;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopicRef;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Derives tasks and internal topics from a topology and the existing topics, reporting mismatches before any record is
+ * read.
+ */
+public final class LayoutResolver {
+    private static final String HOW_TO_CREATE =
+            "Logs.open(address, Map.of()).topics().create(new TopicSpec(name, partitions, Map.of()))";
+
+    private final Blueprint program;
+    private final String applicationId;
+    private final TopicCatalog topics;
+    private final PartitionCounts counts;
+    private final InternalTopicSettings settings;
+
+    private LayoutResolver(
+            Blueprint program, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
+        this.program = program;
+        this.applicationId = applicationId;
+        this.topics = topics;
+        this.counts = new PartitionCounts(program, applicationId, topics);
+        this.settings = settings;
+    }
+
+    /**
+     * Computes the tasks and internal topics of an application.
+     *
+     * @throws MissingSourceTopicException listing all source topics that do not exist
+     * @throws MisconfiguredInternalTopicException if an internal topic exists with a different partition count
+     * @throws TopologyException if partition counts conflict
+     */
+    public static TaskLayout plan(
+            Blueprint program, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
+        return new LayoutResolver(program, applicationId, topics, settings).plan();
+    }
+
+    private TaskLayout plan() {
+        requireSources();
+        counts.resolve();
+        Map<String, TopicSpec> internal = new LinkedHashMap<>();
+        List<TaskSpec> tasks = new ArrayList<>();
+        program.repartitionTopics().values().forEach(topic -> {
+            String name = topic.topic().resolve(applicationId);
+            internal.put(name, new TopicSpec(name, counts.of(topic.topic()), settings.repartition()));
+        });
+        for (SubTopology part : program.subTopologies()) {
+            int partitions = counts.taskCount(part);
+            for (int partition = 0; partition < partitions; partition++) {
+                tasks.add(new TaskSpec(new TaskId(part.id(), partition), part, inputs(part, partition)));
+            }
+            part.stores().forEach(store -> changelog(store, partitions, internal));
+        }
+        TaskLayout plan = new TaskLayout(List.copyOf(internal.values()), tasks, globalInputs());
+        internal.values().forEach(topic -> requireFitting(topic, plan));
+        return plan;
+    }
+
+    private void requireSources() {
+        TreeSet<String> missing = new TreeSet<>();
+        List<SubTopology> parts = new ArrayList<>(program.subTopologies());
+        parts.addAll(program.globals());
+        for (SubTopology part : parts) {
+            for (SourceNode source : SourceTopics.sources(part)) {
+                List<TopicRef> read = SourceTopics.of(source, topics);
+                if (read.isEmpty()) {
+                    missing.add("(any topic matching " + source.pattern().orElseThrow() + ")");
+                }
+                read.stream()
+                        .filter(topic -> !topic.internal()
+                                && topics.partitionCount(topic.name()).isEmpty())
+                        .forEach(topic -> missing.add(topic.name()));
+            }
+        }
+        if (!missing.isEmpty()) {
+            throw new MissingSourceTopicException(
+                    "application " + applicationId + " reads topics that do not exist: " + String.join(", ", missing)
+                            + "; correct the names in the topology or create them first, each with " + HOW_TO_CREATE);
+        }
+    }
+
+    private Map<TopicPartition, String> globalInputs() {
+        Map<TopicPartition, String> inputs = new LinkedHashMap<>();
+        for (SubTopology part : program.globals()) {
+            String store = part.stores().iterator().next();
+            for (SourceNode source : SourceTopics.sources(part)) {
+                for (TopicRef topic : source.topics()) {
+                    for (int partition = 0; partition < counts.of(topic); partition++) {
+                        inputs.put(new TopicPartition(topic.resolve(applicationId), partition), store);
+                    }
+                }
+            }
+        }
+        return inputs;
+    }
+
+    private Map<TopicPartition, String> inputs(SubTopology part, int partition) {
+        Map<TopicPartition, String> inputs = new LinkedHashMap<>();
+        for (SourceNode source : SourceTopics.sources(part)) {
+            for (TopicRef topic : SourceTopics.of(source, topics)) {
+                if (partition < counts.of(topic)) {
+                    inputs.put(new TopicPartition(topic.resolve(applicationId), partition), source.name());
+                }
+            }
+        }
+        return inputs;
+    }
+
+    private void changelog(String store, int partitions, Map<String, TopicSpec> internal) {
+        StoreNode node = program.stores().get(store);
+        if (node == null) {
+            throw new IllegalArgumentException("the program has no store " + store);
+        }
+        node.changelog()
+                .filter(TopicRef::internal)
+                .filter(ref -> node.sourceAsChangelog().isEmpty())
+                .ifPresent(ref -> {
+                    String name = ref.resolve(applicationId);
+                    internal.put(name, new TopicSpec(name, partitions, settings.changelog(node.builder())));
+                });
+    }
+
+    private void requireFitting(TopicSpec wanted, TaskLayout plan) {
+        topics.partitionCount(wanted.name()).ifPresent(existing -> {
+            if (existing != wanted.partitions()) {
+                throw new MisconfiguredInternalTopicException(
+                        "internal topic " + wanted.name() + " exists with " + existing
+                                + " partitions, but the program needs " + wanted.partitions()
+                                + " for its inputs " + plan.inputPartitions(any -> true) + ". "
+                                + remedy(wanted.name(), existing));
+            }
+        });
+    }
+
+    private String remedy(String topic, int existing) {
+        boolean isRepartition = program.repartitionTopics().values().stream()
+                .anyMatch(repartition ->
+                        repartition.topic().resolve(applicationId).equals(topic));
+        return isRepartition
+                ? "To keep it, write it with repartition(Repartitioned.as(name).withNumberOfPartitions(" + existing
+                        + ")) under its present name. Otherwise stop all instances and reset the application, or use a new application.id"
+                : PartitionChanges.REMEDY;
+    }
+}

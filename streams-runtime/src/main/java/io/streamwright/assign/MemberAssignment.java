@@ -1,0 +1,48 @@
+package io.streamwright.assign;
+
+import io.streamwright.processor.TaskId;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The assignment that the group leader sends to one instance.
+ *
+ * @param active the tasks to run; the instance commits and closes any others, then requests a rebalance
+ * @param activeByHost the active tasks of all instances with an {@code application.server}, by {@code host:port}
+ * @param standbyByHost their standby tasks
+ * @param nextRound the delay before requesting a follow-up rebalance; zero for none
+ * @param stop the reason for shutting down all instances; otherwise empty
+ * @param matching the topics that match the source patterns, from which all instances derive their tasks
+ * @param refusal the reason why this instance is rejected and must shut down; otherwise empty
+ */
+public record MemberAssignment(
+        Set<TaskId> active,
+        Set<TaskId> standby,
+        Map<String, Set<TaskId>> activeByHost,
+        Map<String, Set<TaskId>> standbyByHost,
+        Duration nextRound,
+        String stop,
+        Set<String> matching,
+        String refusal) {
+    public MemberAssignment {
+        active = Set.copyOf(active);
+        standby = Set.copyOf(standby);
+        activeByHost = copy(activeByHost);
+        standbyByHost = copy(standbyByHost);
+        matching = Set.copyOf(matching);
+    }
+
+    /** Returns an assignment that rejects the instance. */
+    static MemberAssignment refused(String refusal) {
+        return new MemberAssignment(Set.of(), Set.of(), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), refusal);
+    }
+
+    private static Map<String, Set<TaskId>> copy(Map<String, Set<TaskId>> byHost) {
+        Map<String, Set<TaskId>> copy = new LinkedHashMap<>();
+        byHost.forEach((host, tasks) -> copy.put(host, Set.copyOf(tasks)));
+        return Collections.unmodifiableMap(copy);
+    }
+}

@@ -1,0 +1,37 @@
+package io.streamwright.assign;
+
+import io.streamwright.log.TopicSpec;
+import io.streamwright.topology.SubTopology;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The tasks and internal topics that a topology needs.
+ *
+ * @param internalTopics the repartition and changelog topics, some of which may already exist
+ * @param tasks all tasks, ordered by sub-topology and partition
+ * @param globalInputs the store name for each partition of the global topics
+ */
+public record TaskLayout(
+        List<TopicSpec> internalTopics, List<TaskSpec> tasks, Map<TopicPartition, String> globalInputs) {
+    public TaskLayout {
+        internalTopics = List.copyOf(internalTopics);
+        tasks = List.copyOf(tasks);
+        globalInputs = Collections.unmodifiableMap(new LinkedHashMap<>(globalInputs));
+    }
+
+    /** Returns the partition count of each topic that the selected sub-topologies read. */
+    public Map<String, Integer> inputPartitions(Predicate<SubTopology> selected) {
+        Map<String, Integer> counts = new TreeMap<>();
+        tasks.stream()
+                .filter(task -> selected.test(task.subTopology()))
+                .flatMap(task -> task.inputs().keySet().stream())
+                .forEach(input -> counts.merge(input.topic(), input.partition() + 1, Math::max));
+        return counts;
+    }
+}

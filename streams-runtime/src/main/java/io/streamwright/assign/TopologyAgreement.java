@@ -1,0 +1,83 @@
+package io.streamwright.assign;
+
+import com.google.common.hash.Hashing;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopicRef;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Detects instances with incompatible topologies.
+ *
+ * <p>Each sub-topology must have the same inputs and stores on all instances, or some topics would be read twice and
+ * others not at all. Processing logic may differ, as in a rolling upgrade.
+ */
+public final class TopologyAgreement {
+    private TopologyAgreement() {}
+
+    /** Returns a fingerprint of the inputs and stores of each sub-topology. */
+    public static String markOf(Blueprint program) {
+        StringBuilder tasks = new StringBuilder();
+        program.subTopologies().stream()
+                .sorted(Comparator.comparingInt(SubTopology::id))
+                .forEach(part -> tasks.append(part.id())
+                        .append(inputs(part))
+                        .append(stores(program, part))
+                        .append('\n'));
+        return Hashing.murmur3_128().hashString(tasks, StandardCharsets.UTF_8).toString();
+    }
+
+    private static Set<String> inputs(SubTopology part) {
+        Set<String> inputs = new TreeSet<>();
+        SourceTopics.sources(part).forEach(source -> {
+            source.topics().forEach(topic -> inputs.add(topic.toString()));
+            source.pattern().ifPresent(pattern -> inputs.add(pattern.pattern()));
+        });
+        return inputs;
+    }
+
+    private static Set<String> stores(Blueprint program, SubTopology part) {
+        Set<String> stores = new TreeSet<>();
+        part.stores().forEach(name -> {
+            StoreNode store = program.stores().get(name);
+            stores.add(name + "="
+                    + (store == null
+                            ? ""
+                            : store.changelog().map(TopicRef::toString).orElse("")));
+        });
+        return stores;
+    }
+
+    /**
+     * Returns the members whose fingerprint differs from the group's. The member with the latest generation defines it,
+     * and the leader wins ties. Older versions report no fingerprint and are accepted.
+     *
+     * @param own the leader's fingerprint
+     */
+    static Set<String> strangers(Map<String, MemberState> members, String own) {
+        String shared = members.values().stream()
+                .filter(state -> !markOf(state).isEmpty())
+                .max(Comparator.comparingInt(MemberState::generation)
+                        .thenComparing(state -> markOf(state).equals(own))
+                        .thenComparing(TopologyAgreement::markOf))
+                .map(TopologyAgreement::markOf)
+                .orElse("");
+        Set<String> strangers = new HashSet<>();
+        members.forEach((member, state) -> {
+            if (!markOf(state).isEmpty() && !markOf(state).equals(shared)) {
+                strangers.add(member);
+            }
+        });
+        return strangers;
+    }
+
+    private static String markOf(MemberState state) {
+        return state.instance().program();
+    }
+}

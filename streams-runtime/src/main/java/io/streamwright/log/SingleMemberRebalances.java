@@ -1,0 +1,60 @@
+package io.streamwright.log;
+
+import java.util.Map;
+
+/**
+ * Runs the rebalances of a single-member group synchronously, with that member as leader.
+ *
+ * <p>Thread-safe: rebalances are serialized.
+ *
+ * @see LogClient#join(MemberOptions, GroupParticipant)
+ */
+final class SingleMemberRebalances implements GroupMembership {
+    private final GroupMembership member;
+    private final GroupParticipant participant;
+
+    SingleMemberRebalances(GroupMembership member, GroupParticipant participant) {
+        this.member = member;
+        this.participant = participant;
+    }
+
+    @Override
+    public synchronized void requestRound() {
+        Map<String, byte[]> parts = participant.lead(Map.of(memberId(), participant.introduce()));
+        byte[] part = parts.get(memberId());
+        if (part == null) {
+            throw new IllegalStateException("group " + groupId() + ": its leader has no part for its only member");
+        }
+        participant.assigned(generation(), part);
+    }
+
+    @Override
+    public String groupId() {
+        return member.groupId();
+    }
+
+    @Override
+    public String memberId() {
+        return member.memberId();
+    }
+
+    @Override
+    public int generation() {
+        return member.generation();
+    }
+
+    @Override
+    public void confirm(int usedGeneration) {
+        member.confirm(usedGeneration);
+    }
+
+    @Override
+    public void suspend() {
+        member.suspend();
+    }
+
+    @Override
+    public void close() {
+        member.close();
+    }
+}

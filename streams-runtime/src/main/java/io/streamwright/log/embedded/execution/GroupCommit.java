@@ -1,0 +1,165 @@
+package io.streamwright.log.embedded.execution;
+
+import io.streamwright.log.embedded.batch.RecordBatch;
+import io.streamwright.log.embedded.execution.FaultPoints.FaultPoint;
+import io.streamwright.log.embedded.partition.PartitionSnapshotCodec;
+import io.streamwright.log.embedded.read.TailCache;
+import io.streamwright.log.embedded.storage.LogStorage;
+import io.streamwright.log.embedded.storage.StateTable;
+import io.streamwright.log.embedded.storage.StorageWrite;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the changes of one loop iteration into one write. Changes are published and responses sent only after that
+ * write.
+ *
+ * <p>Confined to the log's loop.
+ */
+final class GroupCommit {
+    private final LogStorage storage;
+    private final TailCache tail;
+    private final FaultPoints faults;
+    private final Set<HostedPartition> touched = new LinkedHashSet<>();
+    private final List<Appended> appended = new ArrayList<>();
+    private final Queue<PendingReply> replies = new ArrayDeque<>();
+    private StorageWrite write = new StorageWrite();
+    private boolean syncRequired;
+
+    GroupCommit(LogStorage storage, TailCache tail, FaultPoints faults) {
+        this.storage = storage;
+        this.tail = tail;
+        this.faults = faults;
+    }
+
+    /** Adds a batch or marker whose offset is already assigned. */
+    void append(HostedPartition partition, RecordBatch batch) {
+        write.append(partition.key(), batch);
+        partition.count(batch);
+        appended.add(new Appended(partition, batch));
+        touched.add(partition);
+    }
+
+    /** Adds a partition snapshot, for a change that cannot be recovered from batches. */
+    void snapshot(HostedPartition partition) {
+        partition.forceSnapshot();
+        touched.add(partition);
+    }
+
+    /**
+     * Deletes the batches entirely before the published start offset, once enough have accumulated. This round's new
+     * start offset cannot be used: readers may still read below it until it is published.
+     */
+    void dropTrimmed(HostedPartition partition) {
+        if (!partition.isDropDue()) {
+            return;
+        }
+        long startOffset = partition.view().visible().startOffset();
+        storage.readBatches(partition.key(), startOffset, first -> {
+            if (first.baseOffset() <= startOffset) {
+                write.dropBatchesBefore(partition.key(), first.baseOffset());
+                partition.droppedBefore(first.baseOffset());
+            }
+            return false;
+        });
+    }
+
+    /** Returns the write, to add state records. */
+    StorageWrite write() {
+        return write;
+    }
+
+    /** Requires the write to be synced before its results are exposed. */
+    void requireSync() {
+        syncRequired = true;
+    }
+
+    /** Queues a response to be sent after the write. If the write fails, the request is failed instead. */
+    void reply(LogRequest request, Runnable reply) {
+        replies.add(new PendingReply(request, reply));
+    }
+
+    /** Registers a request that needs no response, so that it is failed if the write fails. */
+    void done(LogRequest request) {
+        replies.add(new PendingReply(request, null));
+    }
+
+    /**
+     * Writes and publishes the pending changes, then sends the responses.
+     *
+     * @throws KafkaException if the write failed; nothing was published or sent
+     */
+    void flush() {
+        touched.stream().filter(HostedPartition::isSnapshotDue).forEach(this::addSnapshot);
+        boolean hasBatches = !appended.isEmpty();
+        if (hasBatches) {
+            faults.reached(FaultPoint.BEFORE_APPEND);
+        }
+        store();
+        if (hasBatches) {
+            faults.reached(FaultPoint.AFTER_APPEND);
+        }
+        appended.forEach(batch -> tail.add(batch.partition.view(), batch.batch));
+        touched.forEach(HostedPartition::publish);
+        write = new StorageWrite();
+        syncRequired = false;
+        touched.clear();
+        appended.clear();
+        sendReplies();
+    }
+
+    private void store() {
+        if (write.isEmpty()) {
+            return;
+        }
+        if (syncRequired) {
+            faults.reached(FaultPoint.BEFORE_SYNC);
+        }
+        storage.write(write, syncRequired);
+        if (syncRequired) {
+            faults.reached(FaultPoint.AFTER_SYNC);
+        }
+    }
+
+    private void addSnapshot(HostedPartition partition) {
+        write.put(
+                StateTable.PARTITIONS,
+                LogRecovery.snapshotKey(partition.key()),
+                PartitionSnapshotCodec.encode(partition.state().snapshot()));
+        partition.snapshotTaken();
+    }
+
+    private void sendReplies() {
+        boolean somebodyWaits = replies.stream().anyMatch(pending -> pending.reply != null);
+        if (somebodyWaits) {
+            faults.reached(FaultPoint.BEFORE_REPLY);
+        }
+        for (PendingReply next = replies.poll(); next != null; next = replies.poll()) {
+            if (next.reply != null) {
+                next.reply.run();
+            }
+        }
+        if (somebodyWaits) {
+            faults.reached(FaultPoint.AFTER_REPLY);
+        }
+    }
+
+    /** Fails all pending requests. */
+    void fail(KafkaException failure) {
+        for (PendingReply next = replies.poll(); next != null; next = replies.poll()) {
+            next.request.fail(failure);
+        }
+    }
+
+    private record Appended(HostedPartition partition, RecordBatch batch) {}
+
+    /** A pending request; {@code reply} is null if it needs no response. */
+    private record PendingReply(
+            LogRequest request, @Nullable Runnable reply) {}
+}

@@ -1,0 +1,152 @@
+package io.streamwright.log.kafka;
+
+import io.streamwright.log.GroupParticipant;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.common.errors.InterruptException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks one member's rebalances: calls the participant, and holds the group metadata and pending rebalance requests.
+ *
+ * <p>Rebalances run on the membership thread; other threads use only volatile or atomic fields.
+ */
+final class MemberRebalances implements GroupAssignor.Rounds {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberRebalances.class);
+
+    private final String protocol;
+    private final GroupParticipant participant;
+    private final CompletableFuture<ConsumerGroupMetadata> joined = new CompletableFuture<>();
+    private final AtomicInteger wanted = new AtomicInteger();
+    /** The value of {@code wanted} when metadata was last sent; that rebalance satisfies those requests. */
+    private volatile int covered;
+
+    private volatile @Nullable ConsumerGroupMetadata place;
+    /** Completes when the current or next rebalance ends. */
+    private volatile CompletableFuture<ConsumerGroupMetadata> next = new CompletableFuture<>();
+
+    private @Nullable RuntimeException refusal;
+
+    MemberRebalances(String protocol, GroupParticipant participant) {
+        this.protocol = protocol;
+        this.participant = participant;
+    }
+
+    @Override
+    public String protocol() {
+        return protocol;
+    }
+
+    /** Returns a future for the outcome of the first rebalance. */
+    CompletableFuture<ConsumerGroupMetadata> joined() {
+        return joined;
+    }
+
+    /**
+     * Returns the group metadata from the last rebalance.
+     *
+     * @throws IllegalStateException if none has completed yet
+     */
+    ConsumerGroupMetadata place() {
+        ConsumerGroupMetadata last = place;
+        if (last == null) {
+            throw new IllegalStateException("the group's first round has not ended yet");
+        }
+        return last;
+    }
+
+    /**
+     * Returns whether the group has rebalanced since {@code former} and kept this member. If so, commits with the old
+     * metadata are rejected, but the membership is intact.
+     *
+     * @param limit how long to wait, since the broker knows of a new generation before the members do
+     */
+    boolean hasGoneOnFrom(ConsumerGroupMetadata former, Duration limit) {
+        CompletableFuture<ConsumerGroupMetadata> coming = next; // read first, so that no rebalance is missed
+        ConsumerGroupMetadata now = place();
+        if (now.equals(former)) {
+            try {
+                now = coming.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException | ExecutionException none) {
+                return false;
+            } catch (InterruptedException interrupt) {
+                throw new InterruptException(interrupt); // restores the interrupt status
+            }
+        }
+        return now.memberId().equals(former.memberId());
+    }
+
+    /** Requests a rebalance that starts after this call. */
+    void want() {
+        wanted.incrementAndGet();
+    }
+
+    /** Returns whether a requested rebalance has yet to start. */
+    boolean isRoundWanted() {
+        if (wanted.get() <= covered && participant.wantsRound()) {
+            want();
+        }
+        return wanted.get() > covered;
+    }
+
+    @Override
+    public byte[] introduce() {
+        int now = wanted.get();
+        byte[] introduction = participant.introduce();
+        covered = now;
+        return introduction;
+    }
+
+    @Override
+    public Map<String, byte[]> lead(Map<String, byte[]> members) {
+        return participant.lead(members);
+    }
+
+    @Override
+    public void assigned(ConsumerGroupMetadata newPlace, byte[] part) {
+        ConsumerGroupMetadata last = place;
+        if (last != null && !last.memberId().equals(newPlace.memberId())) {
+            // The member was expelled and has rejoined under a new id.
+            participant.lost();
+        }
+        place = newPlace;
+        CompletableFuture<ConsumerGroupMetadata> ended = next;
+        next = new CompletableFuture<>();
+        ended.complete(newPlace);
+        LOG.info("member {} is in generation={}", newPlace.memberId(), newPlace.generationId());
+        try {
+            participant.assigned(newPlace.generationId(), part);
+            joined.complete(newPlace);
+        } catch (RuntimeException failure) {
+            refusal = failure; // deferred, because the consumer would wrap it
+        }
+    }
+
+    /** Rethrows the exception, if any, from the participant's assignment callback. */
+    void throwRefusal() {
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    /** Reports an authorization failure and returns whether to retry. */
+    boolean refused(RuntimeException cause) {
+        return !joined.completeExceptionally(cause) && participant.refused(cause);
+    }
+
+    /** Reports that the membership has failed permanently. */
+    void fail(RuntimeException cause) {
+        next.completeExceptionally(cause);
+        if (!joined.completeExceptionally(cause)) {
+            participant.failed(cause);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.streamwright.runtime.deployment;
+
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.state.BufferStoreSpec;
+import io.streamwright.state.KeyValueStoreSpec;
+import io.streamwright.state.RecordBufferSpec;
+import io.streamwright.state.SessionStoreSpec;
+import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.state.StoreLocation;
+import io.streamwright.state.StoreSpec;
+import io.streamwright.state.VersionedStoreSpec;
+import io.streamwright.state.WindowStoreSpec;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.StoreContent;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.SubTopology;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A store of the topology that is about to run.
+ *
+ * @param topic as in {@link StoreRecord}, like {@code inputs} and {@code sources}
+ */
+record DeclaredStore(
+        StoreSpec<?> spec, StoreContent content, String topic, Map<String, Integer> inputs, Set<String> sources) {
+
+    /** Returns the stores of tasks whose content outlasts a restart, by name. Global stores depend only on their topics. */
+    static SortedMap<String, DeclaredStore> allOf(Blueprint topology, TaskLayout plan, String applicationId) {
+        SortedMap<String, DeclaredStore> stores = new TreeMap<>();
+        for (SubTopology part : topology.subTopologies()) {
+            Map<String, Integer> inputs = plan.inputPartitions(other -> other.id() == part.id());
+            Set<String> sources = sourcesOf(inputs.keySet(), plan, applicationId);
+            for (String name : part.stores()) {
+                StoreNode node = Objects.requireNonNull(topology.stores().get(name));
+                String topic = node.changelog()
+                        .map(changelog -> changelog.resolve(applicationId))
+                        .orElse("");
+                // Other builders are refused when their task opens.
+                if (node.builder() instanceof SpecifiedStoreBuilder<?> builder
+                        && !(topic.isEmpty()
+                                && builder.spec().location().equals(Optional.of(StoreLocation.IN_MEMORY)))) {
+                    stores.put(name, new DeclaredStore(builder.spec(), node.content(), topic, inputs, sources));
+                }
+            }
+        }
+        return stores;
+    }
+
+    private static Set<String> sourcesOf(Set<String> inputs, TaskLayout plan, String applicationId) {
+        Set<String> reached = new HashSet<>(inputs);
+        boolean hasGrown = true;
+        while (hasGrown) {
+            hasGrown = reached.addAll(plan.inputPartitions(part -> repartitionsTo(part, reached, applicationId))
+                    .keySet());
+        }
+        plan.internalTopics().forEach(topic -> reached.remove(topic.name()));
+        return reached;
+    }
+
+    private static boolean repartitionsTo(SubTopology part, Set<String> topics, String applicationId) {
+        return part.nodes().stream()
+                .anyMatch(node -> node instanceof SinkNode sink
+                        && sink.target() instanceof SinkNode.FixedTopic fixed
+                        && fixed.topic().internal()
+                        && topics.contains(fixed.topic().resolve(applicationId)));
+    }
+
+    StoreRecord toRecord(String topicId, String deploymentTopicId) {
+        return new StoreRecord(
+                spec.match(new Shapes(content.windows())), topic, topicId, deploymentTopicId, inputs, sources, false);
+    }
+
+    /** These texts are stored and compared, so their wording must not change. */
+    private record Shapes(Optional<String> windows) implements StoreSpec.Cases<String> {
+        @Override
+        public <K, V> String keyValue(KeyValueStoreSpec<K, V> spec) {
+            return "key-value store";
+        }
+
+        @Override
+        public <K, V> String window(WindowStoreSpec<K, V> spec) {
+            // A stream join stores single records, which remain valid for another join window.
+            return spec.supplier().retainDuplicates()
+                    ? "window store with duplicates"
+                    : "window store ("
+                            + windows.orElse("size " + spec.supplier().windowSize() + " ms") + ")";
+        }
+
+        @Override
+        public <K, V> String session(SessionStoreSpec<K, V> spec) {
+            return "session store" + windows.map(gap -> " (" + gap + ")").orElse("");
+        }
+
+        @Override
+        public <K, V> String buffer(BufferStoreSpec<K, V> spec) {
+            return "suppression buffer";
+        }
+
+        @Override
+        public <K, V> String versioned(VersionedStoreSpec<K, V> spec) {
+            return "versioned store";
+        }
+
+        @Override
+        public <K, V> String recordBuffer(RecordBufferSpec<K, V> spec) {
+            return "join buffer";
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package io.streamwright.runtime.group;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.streamwright.assign.GroupFormat;
+import io.streamwright.assign.GroupLeader;
+import io.streamwright.assign.MemberAssignment;
+import io.streamwright.assign.MemberState;
+import io.streamwright.errors.StreamsException;
+import io.streamwright.log.GroupParticipant;
+import io.streamwright.loop.Clock;
+import io.streamwright.processor.TaskId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This instance's side of the rebalance protocol: reports its tasks and applies its assignments.
+ *
+ * <p>Thread-safe. Callbacks run on the membership thread, and the first assignment may arrive before the workers exist.
+ */
+public final class RebalanceParticipant implements GroupParticipant {
+    private static final Logger LOG = LoggerFactory.getLogger(RebalanceParticipant.class);
+
+    private static final int NONE = -1;
+    private static final Duration METADATA_BACKOFF = Duration.ofSeconds(1);
+
+    private final String applicationId;
+    private final Description description;
+    private final GroupLeader leader;
+    private final Predicate<MemberAssignment> onPart;
+    private final Predicate<RuntimeException> onRefusal;
+    private final Consumer<RuntimeException> onEnd;
+    private final Clock clock;
+    private final CountDownLatch stopTold = new CountDownLatch(1);
+    private String stop = "";
+    /** The generation of the last accepted assignment. A rejected instance must not appear to be running. */
+    private int generation = NONE;
+
+    private @Nullable TaskHolder holder;
+    private @Nullable MemberAssignment waiting;
+    /** When to request a follow-up rebalance. */
+    private OptionalLong nextRoundNanos = OptionalLong.empty();
+    /** Whether a standby has caught up since the last subscription was sent. */
+    private boolean caughtUp;
+    // The thread inside the exception handler, if any. Volatile: read by any thread.
+    private volatile @Nullable Thread asking;
+
+    /**
+     * Creates a participant, whose workers are attached later by {@link #begin}.
+     *
+     * @param onPart prepares for an assignment before the workers get it; returns false to request another rebalance,
+     *     or throws a {@link StreamsException} to stop the application
+     * @param onRefusal asks the uncaught exception handler whether to continue, and stops the application if not
+     * @param onEnd stops the application after a group-wide shutdown request or a membership failure
+     */
+    public RebalanceParticipant(
+            String applicationId,
+            Description description,
+            GroupLeader leader,
+            Predicate<MemberAssignment> onPart,
+            Predicate<RuntimeException> onRefusal,
+            Consumer<RuntimeException> onEnd,
+            Clock clock) {
+        this.applicationId = applicationId;
+        this.description = description;
+        this.leader = leader;
+        this.onPart = onPart;
+        this.onRefusal = onRefusal;
+        this.onEnd = onEnd;
+        this.clock = clock;
+    }
+
+    /** Asks all instances to shut down at the next rebalance. */
+    public synchronized void requestStop(String reason) {
+        stop = reason;
+    }
+
+    /** Waits until any shutdown request has been distributed. The wait is bounded, as the group may be unreachable. */
+    public void awaitStopTold(Duration timeout) {
+        synchronized (this) {
+            if (stop.isEmpty()) {
+                return;
+            }
+        }
+        if (!Uninterruptibles.awaitUninterruptibly(stopTold, timeout)) {
+            LOG.warn(
+                    "other instances of application {} could not be told in {} that they are to shut down",
+                    applicationId,
+                    timeout);
+        }
+    }
+
+    /** Attaches the workers and applies any pending assignment. */
+    public synchronized void begin(TaskHolder workers) {
+        holder = workers;
+        MemberAssignment part = waiting;
+        waiting = null;
+        if (part != null) {
+            workers.run(part.active(), part.standby());
+        }
+    }
+
+    /** Makes a scheduled follow-up rebalance due now, because a standby is ready to become active. */
+    public synchronized void standbyCaughtUp() {
+        caughtUp = true;
+    }
+
+    @Override
+    public synchronized boolean wantsRound() {
+        return nextRoundNanos.isPresent() && (caughtUp || clock.nanoTime() - nextRoundNanos.getAsLong() >= 0);
+    }
+
+    @Override
+    public synchronized byte[] introduce() {
+        nextRoundNanos = OptionalLong.empty();
+        caughtUp = false;
+        Set<TaskId> held = holder == null ? Set.of() : holder.held();
+        Set<TaskId> present = holder == null ? Set.of() : holder.present();
+        return GroupFormat.write(description.of(generation, held, present, stop));
+    }
+
+    @Override
+    public Map<String, byte[]> lead(Map<String, byte[]> members) {
+        Map<String, MemberState> states = new HashMap<>();
+        members.forEach((member, state) -> states.put(member, GroupFormat.readState(state)));
+        Map<String, byte[]> parts = new HashMap<>();
+        leader.lead(states).forEach((member, part) -> {
+            MemberState state = Objects.requireNonNull(states.get(member), () -> "no member " + member);
+            parts.put(member, GroupFormat.write(part, state.instance().program()));
+        });
+        return parts;
+    }
+
+    @Override
+    public synchronized void assigned(int newGeneration, byte[] bytes) {
+        Optional<MemberAssignment> part = GroupFormat.readPart(bytes, leader.program());
+        if (part.isPresent()) {
+            take(newGeneration, part.get());
+            return;
+        }
+        LOG.info(
+                "application {} waits for another round: what the group has for it was meant for the program that ran here before",
+                applicationId);
+        nextRoundNanos = OptionalLong.of(clock.nanoTime());
+    }
+
+    private void take(int newGeneration, MemberAssignment part) {
+        if (!part.refusal().isEmpty()) {
+            onEnd.accept(new StreamsException(
+                    "this instance cannot join application " + applicationId + ": " + part.refusal()));
+            return;
+        }
+        if (!part.stop().isEmpty()) {
+            stopTold.countDown();
+            if (!stop.isEmpty()) {
+                return; // this instance requested the shutdown and is already stopping
+            }
+            onEnd.accept(new StreamsException(
+                    "an instance of application " + applicationId + " asked all of them to shut down: " + part.stop()));
+            return;
+        }
+        if (!prepare(part)) {
+            return;
+        }
+        generation = newGeneration;
+        LOG.info("application {} is to run tasks={} standbys={}", applicationId, part.active(), part.standby());
+        nextRoundNanos = part.nextRound().isZero()
+                ? OptionalLong.empty()
+                : OptionalLong.of(clock.nanoTime() + part.nextRound().toNanos());
+        if (holder == null) {
+            waiting = part;
+        } else {
+            holder.run(part.active(), part.standby());
+        }
+    }
+
+    private boolean prepare(MemberAssignment part) {
+        try {
+            if (onPart.test(part)) {
+                return true;
+            }
+            LOG.warn(
+                    "application {} cannot see all partitions of tasks={} yet, and requests another rebalance",
+                    applicationId,
+                    part.active());
+            nextRoundNanos = OptionalLong.of(clock.nanoTime() + METADATA_BACKOFF.toNanos());
+        } catch (StreamsException failure) {
+            end(failure);
+        }
+        return false;
+    }
+
+    @Override
+    public boolean refused(RuntimeException cause) {
+        return askHandler(new StreamsException(
+                "application " + applicationId + " cannot stay in its group: " + cause.getMessage(), cause));
+    }
+
+    /** Reports a fatal failure to the handler, and stops the application regardless of its response. */
+    public void end(RuntimeException failure) {
+        if (askHandler(failure)) {
+            onEnd.accept(failure);
+        }
+    }
+
+    private boolean askHandler(RuntimeException failure) {
+        asking = Thread.currentThread();
+        try {
+            return onRefusal.test(failure);
+        } finally {
+            asking = null;
+        }
+    }
+
+    /** Returns whether the calling thread is inside the exception handler, where it must not await shutdown. */
+    public boolean isAskedByThisThread() {
+        return Thread.currentThread() == asking;
+    }
+
+    @Override
+    public void failed(RuntimeException cause) {
+        end(new StreamsException(
+                "application " + applicationId + " is no member of its group any more: " + cause.getMessage(), cause));
+    }
+
+    @Override
+    public synchronized void lost() {
+        LOG.warn(
+                "the group of application {} has gone on without this instance: its tasks are given up", applicationId);
+        generation = NONE;
+        waiting = null;
+        nextRoundNanos = OptionalLong.empty();
+        if (holder != null) {
+            holder.drop();
+        }
+    }
+
+    /** Builds this instance's subscription data. Must be thread-safe. */
+    @FunctionalInterface
+    public interface Description {
+
+        /**
+         * Returns the current subscription data; see {@link MemberState} for its fields.
+         *
+         * @param present the tasks whose stores must not be inspected, because a worker may have them open
+         */
+        MemberState of(int generation, Set<TaskId> held, Set<TaskId> present, String stop);
+    }
+}

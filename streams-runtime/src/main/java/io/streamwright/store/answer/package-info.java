@@ -1,9 +1,0 @@
-/**
- * Executes the queries of the {@code query} package against stores, for processors and external callers.
- *
- * <p>Runs on the calling thread. May use the public packages.
- */
-@NullMarked
-package io.streamwright.store.answer;
-
-import org.jspecify.annotations.NullMarked;

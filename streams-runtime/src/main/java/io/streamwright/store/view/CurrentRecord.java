@@ -1,0 +1,22 @@
+package io.streamwright.store.view;
+
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+
+/** Gives stores access to the record being processed. Called by the worker that owns the task. */
+@FunctionalInterface
+public interface CurrentRecord {
+
+    /** Returns the record's timestamp in ms since the epoch; -1 before the first record. */
+    long timestamp();
+
+    /** Returns the record's headers, which must not be modified; empty if there is no current record. */
+    default Headers headers() {
+        return new RecordHeaders();
+    }
+
+    /** Returns the amount to subtract from the record's timestamp when using it to expire state. */
+    default long leadMs() {
+        return 0;
+    }
+}

@@ -1,0 +1,80 @@
+package io.streamwright.task.fault;
+
+import static java.util.Objects.requireNonNull;
+
+import io.streamwright.errors.DeserializationExceptionHandler;
+import io.streamwright.errors.ErrorHandlerContext;
+import io.streamwright.errors.ProcessingExceptionHandler;
+import io.streamwright.processor.api.Record;
+import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wraps exception handlers to discard their dead letters. See {@link RecordHandlers#withoutDeadLetters}. */
+final class DiscardedDeadLetters {
+    private static final Logger LOG = LoggerFactory.getLogger(DiscardedDeadLetters.class);
+
+    private static final String NO_RESPONSE = "the handler returned null";
+
+    private DiscardedDeadLetters() {}
+
+    static RecordHandlers of(RecordHandlers handlers) {
+        return new RecordHandlers(
+                new Deserialization(handlers.deserialization()),
+                new Processing(handlers.processing()),
+                handlers.production(),
+                handlers.classifier());
+    }
+
+    /** Returns the application's own handler, given that or a wrapper from {@link #of}. */
+    static Object unwrap(Object handler) {
+        if (handler instanceof Deserialization wrapper) {
+            return wrapper.asked();
+        }
+        return handler instanceof Processing wrapper ? wrapper.asked() : handler;
+    }
+
+    private static void leaveOut(ErrorHandlerContext context, List<ProducerRecord<byte[], byte[]>> letters) {
+        if (!letters.isEmpty()) {
+            LOG.warn(
+                    "dead letters={} of a record that keeps a store outside of transactions are not written: topic={} partition={}"
+                            + " offset={} processor={}",
+                    letters.size(),
+                    context.topic(),
+                    context.partition(),
+                    context.offset(),
+                    context.processorNodeId());
+        }
+    }
+
+    private record Deserialization(DeserializationExceptionHandler asked) implements DeserializationExceptionHandler {
+        @Override
+        public DeserializationExceptionHandler.Response handleError(
+                ErrorHandlerContext context, ConsumerRecord<byte[], byte[]> record, Exception exception) {
+            DeserializationExceptionHandler.Response response =
+                    requireNonNull(asked.handleError(context, record, exception), NO_RESPONSE);
+            leaveOut(context, response.deadLetterQueueRecords());
+            return switch (response.result()) {
+                case RESUME -> DeserializationExceptionHandler.Response.resume();
+                case FAIL -> DeserializationExceptionHandler.Response.fail();
+            };
+        }
+    }
+
+    private record Processing(ProcessingExceptionHandler asked) implements ProcessingExceptionHandler {
+        @Override
+        public ProcessingExceptionHandler.Response handleError(
+                ErrorHandlerContext context, @Nullable Record<?, ?> record, Exception exception) {
+            ProcessingExceptionHandler.Response response =
+                    requireNonNull(asked.handleError(context, record, exception), NO_RESPONSE);
+            leaveOut(context, response.deadLetterQueueRecords());
+            return switch (response.result()) {
+                case RESUME -> ProcessingExceptionHandler.Response.resume();
+                case FAIL -> ProcessingExceptionHandler.Response.fail();
+            };
+        }
+    }
+}

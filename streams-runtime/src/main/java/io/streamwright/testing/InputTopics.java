@@ -1,0 +1,57 @@
+package io.streamwright.testing;
+
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.TopicRef;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The source topics and patterns of a topology. */
+final class InputTopics {
+    private final Set<String> named;
+    private final Set<String> read;
+    private final List<Pattern> patterns;
+
+    InputTopics(Blueprint program, String applicationId) {
+        List<SourceNode> sources = Stream.concat(program.subTopologies().stream(), program.globals().stream())
+                .flatMap(part -> part.nodes().stream())
+                .filter(SourceNode.class::isInstance)
+                .map(SourceNode.class::cast)
+                .toList();
+        named = topics(sources)
+                .filter(topic -> !topic.internal())
+                .map(TopicRef::name)
+                .collect(Collectors.toUnmodifiableSet());
+        read = topics(sources).map(topic -> topic.resolve(applicationId)).collect(Collectors.toUnmodifiableSet());
+        patterns = sources.stream()
+                .map(SourceNode::pattern)
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Stream<TopicRef> topics(List<SourceNode> sources) {
+        return sources.stream().flatMap(source -> source.topics().stream());
+    }
+
+    /** Returns the topics that must exist before the topology runs. */
+    Set<String> named() {
+        return named;
+    }
+
+    /** Returns whether the name is that of a source topic or matches a source pattern. */
+    boolean isRead(String topic) {
+        return read.contains(topic)
+                || patterns.stream().anyMatch(pattern -> pattern.matcher(topic).matches());
+    }
+
+    /** Returns whether every source pattern matches an existing topic. */
+    boolean isComplete(Set<String> existing) {
+        return patterns.stream()
+                .allMatch(pattern -> existing.stream()
+                        .anyMatch(topic -> pattern.matcher(topic).matches()));
+    }
+}

@@ -1,0 +1,150 @@
+package io.streamwright.runtime.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.streamwright.assign.GroupFormat;
+import io.streamwright.assign.GroupLeader;
+import io.streamwright.assign.Instance;
+import io.streamwright.assign.MemberAssignment;
+import io.streamwright.assign.MemberState;
+import io.streamwright.assign.Placement;
+import io.streamwright.loop.Clock;
+import io.streamwright.processor.TaskId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** What an instance says of itself after what it was told. */
+final class RebalanceParticipantTest {
+    private static final Set<TaskId> TASKS = Set.of(new TaskId(0, 0), new TaskId(0, 1));
+
+    private final List<RuntimeException> ends = new ArrayList<>();
+    private final List<Set<TaskId>> runs = new ArrayList<>();
+    private final List<Boolean> asked = new ArrayList<>();
+    private final List<Set<TaskId>> untouchable = new ArrayList<>();
+    private final RebalanceParticipant seat = seat("mine");
+
+    private RebalanceParticipant seatThatAsks() {
+        return seat;
+    }
+
+    private RebalanceParticipant seat(String program) {
+        Instance instance = new Instance(new UUID(1, 2), 1, "", "", Map.of(), program);
+        RebalanceParticipant made = new RebalanceParticipant(
+                "app",
+                (generation, held, present, stop) -> {
+                    untouchable.add(present);
+                    return new MemberState(instance, generation, held, Map.of(), stop);
+                },
+                new GroupLeader(
+                        members ->
+                                Placement.of(Map.of(members.keySet().iterator().next(), TASKS)),
+                        Set::of,
+                        Clock.system(),
+                        program),
+                part -> TASKS.containsAll(part.active()),
+                refusal -> asked.add(seatThatAsks().isAskedByThisThread()),
+                ends::add,
+                Clock.system());
+        made.begin(new Holder());
+        return made;
+    }
+
+    private static MemberAssignment part(Set<TaskId> active, String refusal) {
+        return new MemberAssignment(active, Set.of(), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), refusal);
+    }
+
+    private int generation() {
+        return GroupFormat.readState(seat.introduce()).generation();
+    }
+
+    /** Whoever looked at the state of a task that a worker opens just then would end the application. */
+    @Test
+    void tasksThatWorkersHave_areLeftAlone_alsoWhenTheGroupHasGivenThemToOthers() {
+        assertThat(GroupFormat.readState(seat.introduce()).held()).isEmpty();
+        assertThat(untouchable).containsExactly(TASKS);
+    }
+
+    @Test
+    void instanceThatWasToldWhatToRun_isAtWorkSinceThen() {
+        seat.assigned(7, GroupFormat.write(part(TASKS, ""), "mine"));
+        assertThat(runs).containsExactly(TASKS);
+        assertThat(generation()).isEqualTo(7);
+    }
+
+    /** Otherwise it could lead the next round, take its program for that of the group, and refuse those at work. */
+    @Test
+    void instanceThatWasRefused_isNotAtWork() {
+        seat.assigned(7, GroupFormat.write(part(Set.of(), "another program"), "mine"));
+        assertThat(ends).hasSize(1);
+        assertThat(generation()).isNegative();
+    }
+
+    @Test
+    void whatTheFormerSelfWasToldWithAnotherProgram_isNotTakenUp_andAnotherRoundIsWanted() {
+        seat.assigned(7, GroupFormat.write(part(TASKS, ""), "the program before"));
+        assertThat(runs).isEmpty();
+        assertThat(seat.wantsRound()).isTrue();
+        assertThat(generation()).isNegative();
+    }
+
+    @Test
+    void assignmentWithAPartitionThatIsNotVisibleYet_isSkippedAndAnotherRebalanceFollows() {
+        seat.assigned(7, GroupFormat.write(part(Set.of(new TaskId(0, 2)), ""), "mine"));
+
+        assertThat(runs).isEmpty();
+        assertThat(ends).isEmpty();
+        await().until(seat::wantsRound);
+    }
+
+    @Test
+    void failedMembership_reachesTheHandlerAndEndsWhateverItAnswers() {
+        seat.failed(new IllegalStateException("fenced"));
+
+        assertThat(asked).containsExactly(true);
+        assertThat(ends).singleElement().asString().contains("fenced");
+    }
+
+    @Test
+    void partThatIsDecidedHere_isForTheProgramOfItsMember() {
+        Map<String, byte[]> parts = seat.lead(Map.of("member", seat.introduce()));
+        assertThat(GroupFormat.readPart(parts.get("member"), "mine")).isPresent();
+        assertThat(GroupFormat.readPart(parts.get("member"), "another")).isEmpty();
+    }
+
+    /** A program that closes the application when it is asked would otherwise wait for itself. */
+    @Test
+    void whoeverAsksTheProgram_isKnown() {
+        assertThat(seat.refused(new IllegalStateException("no right"))).isTrue();
+        assertThat(asked).containsExactly(true);
+        assertThat(seat.isAskedByThisThread()).isFalse();
+    }
+
+    /** Notes what is to be run. Owner: the test. */
+    private final class Holder implements TaskHolder {
+        @Override
+        public Set<TaskId> held() {
+            return Set.of();
+        }
+
+        @Override
+        public Set<TaskId> present() {
+            return TASKS;
+        }
+
+        @Override
+        public void run(Set<TaskId> active, Set<TaskId> standby) {
+            runs.add(active);
+        }
+
+        @Override
+        public void drop() {
+            runs.add(Set.of());
+        }
+    }
+}
