@@ -148,7 +148,7 @@ public final class ApplicationReset {
      */
     public ResetPlan run() {
         try (LogClient log = open();
-                GroupMembership place = join(log)) {
+                GroupMembership membership = join(log)) {
             awaitTransactions(log.topics(), plan(log));
             ResetPlan plan = plan(log);
             plan.lines().forEach(line -> LOG.info("reset of application {}: {}", applicationId(), line));
@@ -162,13 +162,18 @@ public final class ApplicationReset {
                     log.topics().stableOffsets(partitions(log.topics(), plan.emptiedTopics()));
             log.topics().deleteRecordsBefore(emptied);
             Map<TopicPartition, Long> offsets = new HashMap<>(plan.offsets());
+            if (internalTopics.isEmpty()) {
+                // Committing an offset again drops the event time in its metadata, which belongs to the deleted state.
+                Set<String> existing = log.topics().names();
+                offsets.putAll(Maps.filterKeys(plan.keptOffsets(), kept -> existing.contains(kept.topic())));
+            }
             emptied.forEach((partition, end) -> {
                 if (!partition.topic().endsWith(CHANGELOG_SUFFIX)) {
                     offsets.put(partition, end);
                 }
             });
             // Last, so that repeating a failed reset shifts offsets only once.
-            commit(log, place, offsets);
+            commit(log, membership, offsets);
             return plan;
         }
     }
@@ -205,7 +210,7 @@ public final class ApplicationReset {
         String address = settings.bootstrapServers();
         if (!Logs.mayExist(address)) {
             throw new InvalidConfigurationException("there is no log at bootstrap.servers=" + address
-                    + ", so application " + applicationId() + " cannot be reset there: look where it runs");
+                    + ", so application " + applicationId() + " cannot be reset there; check the address");
         }
         Map<String, Object> clients = new HashMap<>(settings.originals());
         // A static member id would replace a running instance instead of detecting it.
@@ -231,7 +236,7 @@ public final class ApplicationReset {
                 Sets.union(
                         inputTopics.orElse(Set.of()),
                         Sets.filter(consumed, topic -> topic.endsWith(CHANGELOG_SUFFIX))));
-        SortedSet<String> internal = selected(own.names());
+        SortedSet<String> internal = selected(own);
         Set<TopicPartition> input =
                 partitions(log.topics(), inputTopics.orElse(Sets.difference(consumed, own.names())));
         Path state = settings.stateDirectory().resolve(applicationId());
@@ -248,20 +253,24 @@ public final class ApplicationReset {
                 notes(own, internal, state));
     }
 
-    private SortedSet<String> selected(SortedSet<String> own) {
-        Set<String> named = internalTopics.orElse(own);
-        Set<String> strangers = new TreeSet<>(Sets.difference(named, own));
-        if (!strangers.isEmpty()) {
-            throw new IllegalArgumentException("topics " + strangers + " are no internal topics of application "
-                    + applicationId() + ", which are " + own);
+    private SortedSet<String> selected(OwnTopics own) {
+        Set<String> named = internalTopics.orElse(Sets.difference(own.names(), own.unrecorded()));
+        Set<String> foreign = new TreeSet<>(Sets.difference(named, own.names()));
+        if (!foreign.isEmpty()) {
+            throw new IllegalArgumentException("topics " + foreign + " are not internal topics of application "
+                    + applicationId() + ", which are " + own.names());
         }
-        return Sets.filter(own, topic -> named.contains(topic) || topic.equals(deploymentTopic()));
+        return Sets.filter(own.names(), topic -> named.contains(topic) || topic.equals(deploymentTopic()));
     }
 
     private static List<String> notes(OwnTopics own, Set<String> selected, Path state) {
         List<String> notes = new ArrayList<>();
         Sets.difference(own.names(), selected)
-                .forEach(topic -> notes.add("internal topic " + topic + " stays: it was not selected"));
+                .forEach(topic -> notes.add(
+                        own.unrecorded().contains(topic)
+                                ? "topic " + topic
+                                        + " stays: no recorded store uses it. If it is an old changelog, name it with --internal-topics"
+                                : "internal topic " + topic + " stays: it was not selected"));
         own.ofOthers()
                 .forEach((topic, owner) ->
                         notes.add("topic " + topic + " stays: it is attributed to application " + owner));
@@ -286,13 +295,12 @@ public final class ApplicationReset {
                     .forEach(partition -> partitions.add(new TopicPartition(name, partition))));
         }
         if (!missing.isEmpty()) {
-            throw new UnknownTopicOrPartitionException(
-                    "there are no topics " + missing + " to be read again; check the names");
+            throw new UnknownTopicOrPartitionException("input topics " + missing + " do not exist; check the names");
         }
         return partitions;
     }
 
-    private void commit(LogClient log, GroupMembership place, Map<TopicPartition, Long> offsets) {
+    private void commit(LogClient log, GroupMembership membership, Map<TopicPartition, Long> offsets) {
         if (offsets.isEmpty()) {
             return;
         }
@@ -302,7 +310,7 @@ public final class ApplicationReset {
                     offsets.entrySet().stream()
                             .collect(Collectors.toMap(
                                     Map.Entry::getKey, entry -> new OffsetAndMetadata(entry.getValue()))),
-                    place);
+                    membership);
             writer.commit().join();
         }
     }

@@ -21,9 +21,10 @@ import java.util.regex.Pattern;
  * A deployment record that lists the topic decides. Otherwise it belongs to the longest id that is known to have run.
  *
  * @param names the application's topics
+ * @param unrecorded those named like changelogs that its deployment record lacks; they may be output topics
  * @param ofOthers topics that are named like them, with the application that each belongs to
  */
-record OwnTopics(SortedSet<String> names, SortedMap<String, String> ofOthers) {
+record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<String, String> ofOthers) {
     private static final Pattern INTERNAL = Pattern.compile(
             ".+(-changelog|-repartition|-subscription-(registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\\d+-topic)");
 
@@ -34,13 +35,16 @@ record OwnTopics(SortedSet<String> names, SortedMap<String, String> ofOthers) {
      */
     static OwnTopics find(LogClient log, String applicationId, Set<String> inputs) {
         Owners owners = new Owners(log, applicationId);
-        OwnTopics found = new OwnTopics(new TreeSet<>(), new TreeMap<>());
+        OwnTopics found = new OwnTopics(new TreeSet<>(), new TreeSet<>(), new TreeMap<>());
         for (String topic : Sets.difference(owners.topics, inputs)) {
             if (topic.startsWith(applicationId + "-")
                     && INTERNAL.matcher(topic.substring(applicationId.length())).matches()) {
                 String owner = owners.of(topic);
                 if (owner.equals(applicationId)) {
                     found.names.add(topic);
+                    if (owners.isUnrecorded(topic)) {
+                        found.unrecorded.add(topic);
+                    }
                 } else {
                     found.ofOthers.put(topic, owner);
                 }
@@ -77,10 +81,20 @@ record OwnTopics(SortedSet<String> names, SortedMap<String, String> ofOthers) {
                 return longestFirst.isEmpty() ? applicationId : longestFirst.get(0);
             }
             return longestFirst.stream()
-                    .filter(id -> recorded.computeIfAbsent(id, any -> DeploymentTopic.recordedChangelogs(log, id))
-                            .contains(topic))
+                    .filter(id -> changelogs(id).contains(topic))
                     .findFirst()
                     .orElse(longestFirst.get(0));
+        }
+
+        boolean isUnrecorded(String topic) {
+            return topic.endsWith("-changelog")
+                    && !topic.equals(DeploymentTopic.nameFor(applicationId))
+                    && !changelogs(applicationId).isEmpty()
+                    && !changelogs(applicationId).contains(topic);
+        }
+
+        private Set<String> changelogs(String id) {
+            return recorded.computeIfAbsent(id, any -> DeploymentTopic.recordedChangelogs(log, id));
         }
 
         /** The ACLs of a reset cover longer ids. A shorter one is looked up only if its group is visible. */

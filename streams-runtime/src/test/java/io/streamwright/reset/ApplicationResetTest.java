@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -116,6 +117,27 @@ final class ApplicationResetTest {
 
             assertThat(log.topics().startOffsets(Set.of(internal)))
                     .isEqualTo(log.topics().endOffsets(Set.of(internal)));
+        }
+    }
+
+    @Test
+    void reset_dropsTheTimeOfKeptInputs_andKeepsAnOutputNamedLikeAChangelog() throws InterruptedException {
+        Properties settings = settings("memory:reset-keeps", "keeps");
+        try (LogClient log = Logs.open("memory:reset-keeps", Map.of())) {
+            log.topics().create(new TopicSpec(INPUT, 1, Map.of()));
+            log.topics().create(new TopicSpec("keeps-orders-changelog", 1, Map.of()));
+            write(log, "a");
+            start(settings).close();
+            OffsetAndMetadata before =
+                    log.topics().lastCommittedOffsets("keeps").get(PARTITION);
+
+            ResetPlan plan = ApplicationReset.of(settings).run();
+
+            assertThat(before.metadata()).isNotEmpty();
+            assertThat(log.topics().lastCommittedOffsets("keeps"))
+                    .containsEntry(PARTITION, new OffsetAndMetadata(before.offset()));
+            assertThat(plan.lines()).noneMatch(line -> line.contains("keeps-orders-changelog"));
+            assertThat(plan.notes()).anyMatch(note -> note.contains("keeps-orders-changelog stays"));
         }
     }
 
