@@ -35,6 +35,12 @@ public interface OperatorNotes {
     long timeMs(String clock);
 
     /**
+     * Returns the highest timestamp of an input record that is not expected to have overtaken older ones. Behind a
+     * repartition it can be ahead of the task's stream time, which waits for a watermark.
+     */
+    long inOrderTimeMs();
+
+    /**
      * Returns the window close time up to which a store's final results have been emitted, or {@link #NONE_CLOSED_MS}.
      * It is committed with the offsets, as in Kafka Streams.
      */

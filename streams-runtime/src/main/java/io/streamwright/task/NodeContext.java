@@ -355,8 +355,17 @@ final class NodeContext
     @Override
     public long currentStreamTimeMs() {
         requireTask("stream time");
+        if (node.time().isBuiltIn()) {
+            return task.time().streamTime();
+        }
         // User code may rely on stream time being at least the current record's timestamp, as in Kafka Streams.
-        boolean coversRecord = !node.time().isBuiltIn() && task.cursor().raw() != null;
-        return Math.max(task.time().streamTime(), coversRecord ? task.cursor().inputTimestamp() : -1);
+        return Math.max(
+                task.time().userStreamTime(),
+                task.cursor().raw() != null ? task.cursor().inputTimestamp() : -1);
+    }
+
+    @Override
+    public long inOrderTimeMs() {
+        return task.time().inOrderTime();
     }
 }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,13 +91,16 @@ final class Punctuations {
     }
 
     /**
-     * Runs the due punctuations of one type.
+     * Runs the due punctuations of one type, for the given nodes.
      *
      * @param time the current stream time or wall-clock time
      */
-    void punctuate(PunctuationType type, long time, Runner runner) {
+    void punctuate(PunctuationType type, long time, Predicate<GraphNode> nodes, Runner runner) {
         for (Schedule schedule : List.copyOf(schedules)) {
-            if (schedule.type == type && time >= schedule.dueMs && schedules.contains(schedule)) {
+            if (schedule.type == type
+                    && time >= schedule.dueMs
+                    && nodes.test(schedule.node)
+                    && schedules.contains(schedule)) {
                 schedule.dueMs += ((time - schedule.dueMs) / schedule.intervalMs + 1) * schedule.intervalMs;
                 runner.run(schedule.node, schedule.punctuator, time);
             }

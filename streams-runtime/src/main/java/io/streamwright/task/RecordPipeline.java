@@ -199,6 +199,7 @@ final class RecordPipeline implements TransactionParticipant {
                     .punctuate(
                             PunctuationType.WALL_CLOCK_TIME,
                             context.environment().clock().nowMs(),
+                            node -> true,
                             this::punctuate);
         }
         int clockStride = 1;
@@ -276,7 +277,21 @@ final class RecordPipeline implements TransactionParticipant {
     private void punctuateStreamTime() {
         long streamTime = context.time().streamTime();
         if (context.punctuations().isStreamTimeDue(streamTime)) {
-            context.punctuations().punctuate(PunctuationType.STREAM_TIME, streamTime, this::punctuate);
+            context.punctuations().punctuate(PunctuationType.STREAM_TIME, streamTime, node -> true, this::punctuate);
+        }
+    }
+
+    /** Runs before the downstream clocks advance, so that the records which a processor releases are not late there. */
+    private void punctuateInPass(String processor, long streamTime) {
+        if (context.punctuations().isStreamTimeDue(streamTime)) {
+            context.time().punctuatingAt(streamTime);
+            context.punctuations()
+                    .punctuate(
+                            PunctuationType.STREAM_TIME,
+                            streamTime,
+                            node -> node.name().equals(processor),
+                            this::punctuate);
+            context.cursor().enterWithoutRecord(context.workTimeMs());
         }
     }
 
@@ -322,7 +337,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public void emitPending() {
-        flush(() -> time.advance(graph::emitPending, context.punctuations()::isStreamTimeDue));
+        flush(() -> time.advance(graph::emitPending, this::punctuateInPass, context.punctuations()::isStreamTimeDue));
         size.commitStarted();
         context.heldOutput().release();
     }

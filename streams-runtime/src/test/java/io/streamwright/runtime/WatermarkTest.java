@@ -8,17 +8,23 @@ import com.google.common.io.Closer;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler;
+import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.processor.PunctuationType;
+import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.FixedKeyProcessorContext;
+import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.query.StateQueryRequest;
 import io.streamwright.query.VersionedKeyQuery;
+import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,10 +35,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -216,6 +224,76 @@ class WatermarkTest {
             harness.runToEnd(builder.build(), "watermark.idle.ms", "0");
 
             assertThat(orders.counted()).isEqualTo(IN_CLOSED_HOURS);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 7, 7", "1, 8, 2000", "4, 8, 2000"})
+    void aggregateWithTimeToLive_startsOverOnlyAfterAGap(int partitions, int minutes, long expected)
+            throws InterruptedException {
+        try (var harness = new AppHarness(directory)) {
+            Orders orders = Orders.create(harness, partitions);
+            orders.write(0, Orders.COUNT); // each customer orders every 7 minutes
+            var builder = new StreamsBuilder();
+            builder.<String, String>stream(orders.in())
+                    .groupBy((order, customer) -> customer)
+                    .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts")
+                            .withTimeToLive(Duration.ofMinutes(minutes)))
+                    .toStream()
+                    .to(orders.out(), Produced.valueSerde(Serdes.Long()));
+
+            harness.runToEnd(builder.build(), "watermark.idle.ms", "0");
+
+            assertThat(orders.counted()).isEqualTo(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recordsReleasedByAPunctuation_areNotLate(boolean repartitionsAgain) throws InterruptedException {
+        try (var harness = new AppHarness(directory)) {
+            Orders orders = Orders.create(harness, 4);
+            orders.write(0, Orders.COUNT);
+            var builder = new StreamsBuilder();
+            KStream<String, String> released = builder.<String, String>stream(orders.in())
+                    .selectKey((order, customer) -> customer)
+                    .repartition()
+                    .processValues(HoldOddMinutes::new);
+            (repartitionsAgain ? released.repartition() : released)
+                    .groupByKey()
+                    .windowedBy(TimeWindows.ofSizeWithNoGrace(Orders.HOUR))
+                    .count()
+                    .toStream((window, count) -> window.toString())
+                    .to(orders.out(), Produced.valueSerde(Serdes.Long()));
+
+            harness.runToEnd(builder.build(), "watermark.idle.ms", "0");
+
+            assertThat(orders.counted()).isEqualTo(Orders.COUNT);
+        }
+    }
+
+    /** Holds the records of odd minutes until stream time reaches them. */
+    private static final class HoldOddMinutes extends ContextualFixedKeyProcessor<String, String, String> {
+        private final List<FixedKeyRecord<String, String>> held = new ArrayList<>();
+
+        @Override
+        public void init(FixedKeyProcessorContext<String, String> context) {
+            super.init(context);
+            context.schedule(Duration.ofMillis(1), PunctuationType.STREAM_TIME, time -> {
+                held.stream()
+                        .filter(record -> record.timestamp() <= context.currentStreamTimeMs())
+                        .forEach(context::forward);
+                held.removeIf(record -> record.timestamp() <= time);
+            });
+        }
+
+        @Override
+        public void process(FixedKeyRecord<String, String> record) {
+            if (record.timestamp() / 60_000 % 2 == 1) {
+                held.add(record);
+            } else {
+                context().forward(record);
+            }
         }
     }
 

@@ -35,7 +35,10 @@ class PunctuationsTest {
         for (long time : new long[] {3, 12, 14, 55, 57, 60}) {
             if (punctuations.isStreamTimeDue(time)) {
                 punctuations.punctuate(
-                        PunctuationType.STREAM_TIME, time, (at, punctuator, when) -> punctuator.punctuate(when));
+                        PunctuationType.STREAM_TIME,
+                        time,
+                        any -> true,
+                        (at, punctuator, when) -> punctuator.punctuate(when));
             }
         }
 
@@ -93,7 +96,10 @@ class PunctuationsTest {
     private void wallClock(long now) {
         if (now >= punctuations.nextWallClockMs()) {
             punctuations.punctuate(
-                    PunctuationType.WALL_CLOCK_TIME, now, (at, punctuator, when) -> punctuator.punctuate(when));
+                    PunctuationType.WALL_CLOCK_TIME,
+                    now,
+                    any -> true,
+                    (at, punctuator, when) -> punctuator.punctuate(when));
         }
     }
 

@@ -8,9 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.kstream.JoinWindows;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.state.KeyValueStore;
 import io.streamwright.task.time.FutureTimestamps;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +27,7 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,6 +159,44 @@ class EventTimeTest {
         assertThat(warnings).hasSize(5).allSatisfy(line -> assertThat(line).contains("raise the grace period"));
     }
 
+    @Test
+    void expiredRowBehindARepartition_isNeitherJoinedNorAggregatedInto() {
+        var builder = new StreamsBuilder();
+        KStream<String, String> records = builder.<String, String>stream("in").repartition();
+        KTable<String, String> rows = records.filter((key, value) -> !value.equals("?"))
+                .groupByKey()
+                .reduce(
+                        String::concat,
+                        Materialized.<String, String, KeyValueStore<Bytes, byte[]>>as("rows")
+                                .withTimeToLive(ofSeconds(1)));
+        records.leftJoin(rows, (value, row) -> value + "=" + row).to("out");
+        start(builder, Map.of("in", 4));
+
+        pipe("a", NOW_MS);
+        pipe("b", NOW_MS + 999);
+        pipe("c", NOW_MS + 1_999);
+        pipe("?", NOW_MS + 2_999);
+
+        assertThat(finals()).containsExactly("a=a", "b=ab", "c=c", "?=null");
+    }
+
+    @Test
+    void idleAdvance_passesARepartitionedInputWithoutRecords() {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .leftJoin(
+                        builder.<String, String>stream("empty").repartition(),
+                        (left, right) -> left + "=" + right,
+                        JoinWindows.ofTimeDifferenceWithNoGrace(ofSeconds(10)))
+                .to("out");
+        start(builder, Map.of("in", 2, "empty", 2), "source.idle.advance.ms", "5000");
+        pipe("a", NOW_MS);
+        driver.advanceWallClockTime(ofSeconds(14));
+        assertThat(finals()).isEmpty();
+        driver.advanceWallClockTime(ofSeconds(2));
+        assertThat(finals()).containsExactly("a=null");
+    }
+
     private void start(int partitions, String... more) {
         var builder = new StreamsBuilder();
         builder.<String, String>stream("in")
@@ -163,6 +207,10 @@ class EventTimeTest {
                 .toStream()
                 .map((window, count) -> KeyValue.pair("", window.key() + "=" + count))
                 .to("out");
+        start(builder, Map.of("in", partitions), more);
+    }
+
+    private void start(StreamsBuilder builder, Map<String, Integer> partitions, String... more) {
         var settings = new Properties();
         settings.put("application.id", "app");
         settings.put("default.key.serde", Serdes.StringSerde.class);
@@ -170,8 +218,7 @@ class EventTimeTest {
         for (int index = 0; index < more.length; index += 2) {
             settings.put(more[index], more[index + 1]);
         }
-        driver = new TopologyTestDriver(
-                builder.build(), settings, Instant.ofEpochMilli(NOW_MS), Map.of("in", partitions));
+        driver = new TopologyTestDriver(builder.build(), settings, Instant.ofEpochMilli(NOW_MS), partitions);
     }
 
     private void pipe(String value, long timestamp) {

@@ -69,7 +69,7 @@ public final class AggregateStream<K, V, A> extends ContextualProcessor<@Nullabl
             return;
         }
         StoredTable<K, A> aggregates = Objects.requireNonNull(table, "store of an aggregation");
-        StoredRow<K, A> stored = aggregates.row(key);
+        StoredRow<K, A> stored = aggregates.row(key, record.timestamp());
         ValueAndTimestamp<A> row = stored.read();
         A before = ValueAndTimestamp.getValueOrNull(row);
         A after = adding.apply(key, value, before);

@@ -65,7 +65,7 @@ public final class AggregateTable<K, V, A> extends ContextualProcessor<K, Change
             throw new StreamsException("an update without a key cannot be aggregated in store "
                     + role.store().get() + ": a table operator upstream forwarded it");
         }
-        StoredRow<K, A> stored = aggregates.row(key);
+        StoredRow<K, A> stored = aggregates.row(key, record.timestamp());
         ValueAndTimestamp<A> row = stored.read();
         A before = ValueAndTimestamp.getValueOrNull(row);
         A remaining = apply(subtracting, key, record.value().oldValue(), before);

@@ -52,7 +52,7 @@ public final class FilterTable<K, V> extends ContextualProcessor<K, Change<V>, K
                         .forward(record.withValue(
                                 new Change<>(newValue, oldValue, record.value().latest())));
             }
-        } else if (!needsOldRow || table.row(key).exists()) {
+        } else if (!needsOldRow || table.row(key, record.timestamp()).exists()) {
             table.update(record, newValue);
         }
     }

@@ -1,6 +1,8 @@
 package io.streamwright.dsl.operator;
 
+import com.google.common.math.LongMath;
 import io.streamwright.processor.api.ProcessingContext;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RowsByTime;
 import java.util.List;
 
@@ -21,12 +23,18 @@ final class RowExpiry<K> {
     }
 
     /** Returns whether a row with this timestamp has expired. */
-    static boolean isOver(long timestamp, ProcessingContext context, long timeToLiveMs) {
+    boolean isExpired(long timestamp) {
         return timestamp <= context.currentStreamTimeMs() - timeToLiveMs;
     }
 
-    boolean isOver(long timestamp) {
-        return isOver(timestamp, context, timeToLiveMs);
+    /**
+     * Returns the time by which a row expires before a record updates it. While other upstream tasks may still deliver
+     * older records that keep the row alive, this is not the record's timestamp.
+     */
+    long timeOfUpdate(long recordTimestamp) {
+        return context instanceof OperatorNotes notes
+                ? Math.max(context.currentStreamTimeMs(), Math.min(recordTimestamp, notes.inOrderTimeMs()))
+                : context.currentStreamTimeMs();
     }
 
     /** Returns the keys of expired rows, oldest first. */
@@ -36,7 +44,7 @@ final class RowExpiry<K> {
 
     /** Returns the stream time at which a row with this timestamp expires. */
     long endOf(long timestamp) {
-        return timestamp + timeToLiveMs;
+        return LongMath.saturatedAdd(timestamp, timeToLiveMs);
     }
 
     /** Returns the log message for dropping an update that has already expired. */

@@ -48,7 +48,8 @@ public final class SourceTable<K, V> extends ContextualProcessor<@Nullable K, @N
             context().forward(keyed.withValue(new Change<>(record.value(), null)));
             return;
         }
-        ValueAndTimestamp<V> row = logger.isDebugEnabled() ? table.row(key).read() : null;
+        ValueAndTimestamp<V> row =
+                logger.isDebugEnabled() ? table.row(key, record.timestamp()).read() : null;
         if (row != null && record.timestamp() < row.timestamp()) {
             logger.debug(
                     "task={} store={} update out of order: row timestamp={} record timestamp={} origin={}",

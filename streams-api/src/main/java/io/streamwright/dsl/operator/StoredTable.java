@@ -2,7 +2,6 @@ package io.streamwright.dsl.operator;
 
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.StateStore;
-import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
@@ -35,7 +34,7 @@ public final class StoredTable<K, V> {
     private final TableStore<K, V> rows;
     private final TableUpdates<K, V> updates;
     /** Null if there is no time to live. */
-    private final @Nullable RowExpiry<K> life;
+    private final @Nullable RowExpiry<K> ttl;
 
     /** Paces the deletions. Expiry itself follows the task's stream time. */
     private @Nullable OperatorClock clock;
@@ -44,12 +43,12 @@ public final class StoredTable<K, V> {
             ProcessorContext<K, Change<V>> context,
             StateStore store,
             TableUpdates<K, V> updates,
-            @Nullable RowExpiry<K> life) {
+            @Nullable RowExpiry<K> ttl) {
         this.context = context;
         this.store = store;
         this.rows = TableStores.serialized(store);
         this.updates = updates;
-        this.life = life;
+        this.ttl = ttl;
     }
 
     /** Opens an operator's table; returns null if it is not materialized. */
@@ -63,11 +62,12 @@ public final class StoredTable<K, V> {
         if (role.timeToLiveMs().isEmpty()) {
             return new StoredTable<>(context, store, updates, null);
         }
-        RowExpiry<K> life =
+        RowExpiry<K> ttl =
                 new RowExpiry<>(context, byTime(store), role.timeToLiveMs().getAsLong());
-        StoredTable<K, V> table = new StoredTable<>(context, store, updates, life);
-        table.clock = Clocks.open(context, store.name(), OperatorClock.NONE, timeMs -> timeMs, table::deleteWhatIsOver);
-        context.schedule(EACH_STEP_OF_TIME, PunctuationType.STREAM_TIME, time -> table.deleteWhatIsOver());
+        StoredTable<K, V> table = new StoredTable<>(context, store, updates, ttl);
+        table.clock =
+                Clocks.open(context, store.name(), OperatorClock.NONE, timeMs -> timeMs, table::deleteExpiredRows);
+        context.schedule(EACH_STEP_OF_TIME, PunctuationType.STREAM_TIME, time -> table.deleteExpiredRows());
         return table;
     }
 
@@ -112,22 +112,21 @@ public final class StoredTable<K, V> {
                 : newest(store, key);
     }
 
-    /** Returns the latest row; null if there is none, or it has expired and awaits deletion. */
-    public static <K, V> @Nullable ValueAndTimestamp<V> alive(
-            StateStore store, K key, ProcessingContext context, long timeToLiveMs) {
+    /** Returns the latest row; null if there is none, or it has expired by the given time. */
+    public static <K, V> @Nullable ValueAndTimestamp<V> alive(StateStore store, K key, long timeMs, long timeToLiveMs) {
         ValueAndTimestamp<V> row = newest(store, key);
-        return row == null || RowExpiry.isOver(row.timestamp(), context, timeToLiveMs) ? null : row;
+        return row == null || row.timestamp() <= timeMs - timeToLiveMs ? null : row;
     }
 
-    /** Returns the current row of a key. */
-    StoredRow<K, V> row(K key) {
-        expireBeforeUse(key);
+    /** Returns the row that a record with this key and timestamp updates. */
+    StoredRow<K, V> row(K key, long timestamp) {
+        expireBeforeUse(key, timestamp);
         return rows.row(key);
     }
 
     /** Sets or deletes the row of a record's key at the record's time, and forwards the update. */
     public void update(Record<K, ?> cause, @Nullable V value) {
-        expireBeforeUse(cause.key());
+        expireBeforeUse(cause.key(), cause.timestamp());
         update(cause, value, cause.timestamp(), updates.usesOldValue() ? rows.row(cause.key()) : null);
     }
 
@@ -139,8 +138,8 @@ public final class StoredTable<K, V> {
      * @param before the result of {@link #row}
      */
     void update(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before) {
-        if (life != null && value != null && life.isOver(timestamp)) {
-            DroppedRecords.late(logger, context, life.lateness(store.name(), timestamp));
+        if (ttl != null && value != null && ttl.isExpired(timestamp)) {
+            DroppedRecords.late(logger, context, ttl.lateness(store.name(), timestamp));
             return;
         }
         RowUpdate<K, V> update = RowUpdate.write(rows, cause.key(), value, timestamp, before);
@@ -155,15 +154,18 @@ public final class StoredTable<K, V> {
         }
     }
 
-    private void expireBeforeUse(K key) {
-        if (life != null && !deleteWhatIsOver()) {
-            expire(key, life);
+    private void expireBeforeUse(K key, long timestamp) {
+        if (ttl != null) {
+            long timeMs = ttl.timeOfUpdate(timestamp);
+            if (!deleteExpiredRows() || timeMs > context.currentStreamTimeMs()) {
+                expire(key, ttl, timeMs);
+            }
         }
     }
 
     /** Returns false if expired rows are left for the next transaction. */
-    private boolean deleteWhatIsOver() {
-        RowExpiry<K> expiry = Objects.requireNonNull(life);
+    private boolean deleteExpiredRows() {
+        RowExpiry<K> expiry = Objects.requireNonNull(ttl);
         List<K> keys;
         do {
             keys = expiry.over(EXPIRY_BATCH);
@@ -171,16 +173,16 @@ public final class StoredTable<K, V> {
                 if (!Objects.requireNonNull(clock).mayEmit()) {
                     return false;
                 }
-                expire(key, expiry);
+                expire(key, expiry, context.currentStreamTimeMs());
             }
         } while (keys.size() == EXPIRY_BATCH);
         return true;
     }
 
-    private void expire(K key, RowExpiry<K> expiry) {
+    private void expire(K key, RowExpiry<K> expiry, long timeMs) {
         StoredRow<K, V> before = rows.row(key);
         ValueAndTimestamp<V> row = before.read();
-        if (row != null && expiry.isOver(row.timestamp())) {
+        if (row != null && expiry.endOf(row.timestamp()) <= timeMs) {
             long endMs = expiry.endOf(row.timestamp());
             update(new Record<K, @Nullable Object>(key, null, endMs), null, endMs, before);
         }

@@ -75,9 +75,9 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
                 return new CommittedTime(
                         partitionTime, version == VERSION ? closings(bytes) : Map.of(), SavedTimes.readFrom(bytes));
             }
-            LOG.warn("offset metadata of unknown version={}: partition time starts anew", version);
+            LOG.warn("offset metadata of unknown version={}: partition time is reset", version);
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            LOG.warn("offset metadata cannot be read, partition time starts anew: {}", metadata, e);
+            LOG.warn("offset metadata cannot be read, partition time is reset: {}", metadata, e);
         }
         return NONE;
     }

@@ -72,7 +72,7 @@ public final class InputQueues {
     public InputQueue queue(TopicPartition partition) {
         InputQueue queue = byPartition.get(partition);
         if (queue == null) {
-            throw new IllegalArgumentException("no input of this task: " + partition);
+            throw new IllegalArgumentException("not an input of this task: " + partition);
         }
         return queue;
     }

@@ -127,11 +127,11 @@ public final class TaskInputs {
                     "the next offset of topic=" + partition.topic() + " partition=" + partition.partition()
                             + " is offset=" + offset + ", but the log holds " + startOffsets.held(partition)
                             + " only: the records between are lost. Give the source an AutoOffsetReset, or set"
-                            + " consumer.auto.offset.reset, to go on without them");
+                            + " consumer.auto.offset.reset, to continue without them");
         }
         long next = startOffsets.again(partition);
         LOG.warn(
-                "task {} goes on at offset={} of {}: offset={} is not on the log any more, lost={}",
+                "task {} continues at offset={} of {}: offset={} is not on the log any more, lost={}",
                 task,
                 next,
                 partition,

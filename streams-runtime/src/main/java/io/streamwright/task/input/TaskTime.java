@@ -17,6 +17,8 @@ public final class TaskTime {
 
     private final Map<String, Long> closings = new TreeMap<>();
     private long streamTime = UNKNOWN;
+    private long inOrderTime = UNKNOWN;
+    private long punctuationTime = UNKNOWN;
 
     /** Returns the highest timestamp seen by the task, in milliseconds since the epoch; {@link #UNKNOWN} before the first. */
     public long streamTime() {
@@ -27,6 +29,24 @@ public final class TaskTime {
         if (timestamp > streamTime) {
             streamTime = timestamp;
         }
+    }
+
+    /** See {@link io.streamwright.topology.OperatorNotes#inOrderTimeMs}. */
+    public long inOrderTime() {
+        return Math.max(streamTime, inOrderTime);
+    }
+
+    public void advanceInOrder(long timestamp) {
+        inOrderTime = Math.max(inOrderTime, timestamp);
+    }
+
+    /** Returns the stream time of user code, whose punctuations run just before the task's stream time advances. */
+    public long userStreamTime() {
+        return Math.max(streamTime, punctuationTime);
+    }
+
+    public void punctuatingAt(long timeMs) {
+        punctuationTime = timeMs;
     }
 
     /** Returns, by store, the time up to which windows have closed and their final results were emitted. */
@@ -42,6 +62,8 @@ public final class TaskTime {
     /** Clears all times. The caller restores the committed ones with {@link #advance} and {@link #close}. */
     public void restart() {
         streamTime = UNKNOWN;
+        inOrderTime = UNKNOWN;
+        punctuationTime = UNKNOWN;
         closings.clear();
     }
 }

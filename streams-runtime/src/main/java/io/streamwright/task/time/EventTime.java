@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -45,6 +46,8 @@ public final class EventTime {
     private WatermarkPlan plan;
     private InputTimes inputs;
     private boolean mayBeThrottled;
+    private boolean hasOneWriter;
+    private long observedMs;
     private UpstreamSample sample = UpstreamSample.NONE;
     private long savedOffsetSum;
     private long nextEmptyCommitMs = Long.MIN_VALUE;
@@ -87,7 +90,8 @@ public final class EventTime {
         followPlan(saved);
         clocks.rewind(saved);
         outputs.values().forEach(output -> output.load(saved));
-        taskTime.advance(saved.get(STREAM_TIME, highestPartitionTime()));
+        observedMs = highestPartitionTime();
+        taskTime.advance(saved.get(STREAM_TIME, observedMs));
         punctuationOwed = saved.get(PUNCTUATION_OWED) != SavedTimes.NONE;
         savedOffsetSum = offsetSum();
         transactionOpen = false;
@@ -97,6 +101,10 @@ public final class EventTime {
         plan = monitor.plan();
         inputs = new InputTimes(task, queues, plan, monitor.settings(), saved);
         sample = UpstreamSample.NONE;
+        hasOneWriter = queues.stream()
+                .map(queue -> queue.partition().topic())
+                .filter(plan::hasWatermark)
+                .allMatch(topic -> plan.writers(topic).size() == 1);
         mayBeThrottled = outputs.keySet().stream()
                 .flatMap(topic -> plan.writers(topic).stream())
                 .anyMatch(writer -> writer.task().equals(task) && plan.mayThrottle(writer));
@@ -159,8 +167,15 @@ public final class EventTime {
 
     /** Advances the task's stream time for a record that was just taken. */
     public void onRecord(long timestamp) {
-        if (timestamp > taskTime.streamTime()) {
-            taskTime.advance(inputs.hasWatermarks() ? inputs.streamTimeMs() : timestamp);
+        if (!inputs.hasWatermarks()) {
+            taskTime.advance(timestamp);
+        } else if (timestamp > taskTime.streamTime()) {
+            // The first record after the watermark has caught up is live input, rather than the middle of a backlog.
+            if (hasOneWriter || observedMs <= taskTime.streamTime()) {
+                taskTime.advanceInOrder(timestamp);
+            }
+            observedMs = Math.max(observedMs, timestamp);
+            taskTime.advance(inputs.streamTimeMs());
         }
     }
 
@@ -175,14 +190,17 @@ public final class EventTime {
      * Advances time for a commit.
      *
      * @param visitNodes advances each node's clock and flushes its cache, parents first
+     * @param punctuateNode runs one processor's punctuations that are due at a stream time
      * @param isPunctuationDue tells whether a punctuation is due at a stream time
      */
-    public void advance(Runnable visitNodes, LongPredicate isPunctuationDue) {
+    public void advance(Runnable visitNodes, ObjLongConsumer<String> punctuateNode, LongPredicate isPunctuationDue) {
         if (clocks.isPaused() || inputs.canAdvance()) {
             advanceInputs();
-            clocks.pass(visitNodes);
+            long nextMs = nextStreamTimeMs();
+            clocks.pass(visitNodes, node -> punctuateNode.accept(node, nextMs));
             if (!clocks.isPaused()) {
-                advanceTaskTime();
+                // Only now, or tables with a time to live would drop the results of the pass.
+                taskTime.advance(nextMs);
             }
             punctuationOwed = isPunctuationDue.test(taskTime.streamTime());
         } else {
@@ -206,13 +224,10 @@ public final class EventTime {
         }
     }
 
-    /** Follows the pass, or tables with a time to live would drop the results that it emits. */
-    private void advanceTaskTime() {
-        taskTime.advance(inputs.streamTimeMs());
+    private long nextStreamTimeMs() {
+        long timeMs = Math.max(taskTime.streamTime(), inputs.streamTimeMs());
         long floorMs = inputs.floorMs(inputsOf(sources.values()));
-        if (floorMs != Long.MAX_VALUE) {
-            taskTime.advance(floorMs);
-        }
+        return floorMs == Long.MAX_VALUE ? timeMs : Math.max(timeMs, floorMs);
     }
 
     private void advanceOutput(String topic, OutputProgress output) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InputTimes {
     private final List<InputQueue> queues;
+    private final boolean advancesWhenIdle;
 
     /** By input; null where a partition has none. */
     private final @Nullable InputWatermark[] watermarks;
@@ -26,6 +27,7 @@ final class InputTimes {
 
     InputTimes(TaskId task, List<InputQueue> queues, WatermarkPlan plan, TimeSettings settings, SavedTimes saved) {
         this.queues = queues;
+        this.advancesWhenIdle = settings.advancesWhenIdle();
         this.watermarks = new InputWatermark[queues.size()];
         this.idleAdvances = new IdleAdvance[queues.size()];
         for (int input = 0; input < queues.size(); input++) {
@@ -100,7 +102,7 @@ final class InputTimes {
         InputWatermark watermark = watermarks[input];
         IdleAdvance idle = idleAdvances[input];
         if (watermark != null) {
-            return watermark.floorMs();
+            return advancesWhenIdle && watermark.isUnused() ? Long.MAX_VALUE : watermark.floorMs();
         }
         return idle == null ? SavedTimes.NONE : idle.floorMs();
     }

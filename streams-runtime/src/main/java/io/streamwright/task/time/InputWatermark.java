@@ -37,6 +37,7 @@ final class InputWatermark {
 
     private Mark applied;
     private long writtenMs = SavedTimes.NONE;
+    private boolean neverWritten;
 
     /** Creates the watermark of the task's input with an index, as it was committed. */
     InputWatermark(List<InputQueue> queues, int index, SavedTimes saved) {
@@ -58,6 +59,11 @@ final class InputWatermark {
         return applied.floorMs;
     }
 
+    /** Returns whether the topic has never had a record, and its writers are idle. */
+    boolean isUnused() {
+        return neverWritten && queue.partitionTime() == SavedTimes.NONE && isSettled();
+    }
+
     void update(UpstreamSample sample) {
         List<WriterState> writers = sample.writers().get(queue.partition().topic());
         if (writers == null || !sample.endOffsets().containsKey(queue.partition())) {
@@ -68,6 +74,10 @@ final class InputWatermark {
         writtenMs = Math.min(
                 fastestMs,
                 writers.stream().mapToLong(WriterState::maxTimestamp).max().orElseThrow());
+        neverWritten = writers.stream()
+                .allMatch(writer -> writer.limitMs() == SavedTimes.NONE
+                        && writer.maxTimestamp() == SavedTimes.NONE
+                        && writer.caughtUpAtMs() == sample.timeMs());
         noteFrontier(sample.timeMs(), fastestMs);
 
         Mark last = pending.isEmpty() ? applied : pending.getLast();

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ public final class OperatorClocks {
     private final Map<String, SharedClock> clocks = new HashMap<>();
 
     private BooleanSupplier budget = () -> true;
+    private Consumer<String> punctuator = node -> {};
     private SavedTimes committed = new SavedTimes();
     private boolean paused;
     private boolean inPass;
@@ -70,8 +72,9 @@ public final class OperatorClocks {
         return saved.get(PAUSED) != SavedTimes.NONE;
     }
 
-    /** Runs a pass, which calls {@link Node#advance} for each node, parents first. */
-    void pass(Runnable visitNodes) {
+    /** Runs a pass, which calls {@link Node#advance} for each node, parents first. It also punctuates the user's processors. */
+    void pass(Runnable visitNodes, Consumer<String> punctuateNode) {
+        punctuator = punctuateNode;
         paused = false;
         inPass = true;
         try {
@@ -105,6 +108,7 @@ public final class OperatorClocks {
 
     /** Event time at one node of the topology. */
     public final class Node {
+        private final String name;
         private final List<Node> parents;
         private final boolean builtIn;
         private final List<SharedClock> clocks = new ArrayList<>();
@@ -115,6 +119,7 @@ public final class OperatorClocks {
         private long floorMs = OperatorClock.NONE;
 
         private Node(TopologyNode node) {
+            this.name = node.name();
             // Time does not follow the backward edge on which a foreign-key join renews subscriptions.
             this.parents = node.parents().stream()
                     .filter(nodes::containsKey)
@@ -167,6 +172,9 @@ public final class OperatorClocks {
                 return;
             }
             floorMs = builtIn ? inputFloorMs() : OperatorClock.NONE;
+            if (!builtIn && !resuming) {
+                punctuator.accept(name);
+            }
             for (SharedClock clock : clocks) {
                 // A shared clock waits until the parents of all its operators have had their turn.
                 if (clock.lastUser == this) {

@@ -176,12 +176,15 @@ public final class TableLookup<K extends @Nullable Object, V> {
         public @Nullable ValueAndTimestamp<V> find(K key) {
             return timeToLiveMs.isEmpty()
                     ? StoredTable.newest(store, key)
-                    : StoredTable.alive(store, key, context, timeToLiveMs.getAsLong());
+                    : findAsOf(key, context.currentStreamTimeMs());
         }
 
         @Override
         public @Nullable ValueAndTimestamp<V> findAsOf(K key, long asOfMs) {
-            return timeToLiveMs.isEmpty() ? StoredTable.asOf(store, key, asOfMs) : find(key); // it has no versions
+            return timeToLiveMs.isEmpty()
+                    ? StoredTable.asOf(store, key, asOfMs)
+                    : StoredTable.alive(
+                            store, key, Math.max(asOfMs, context.currentStreamTimeMs()), timeToLiveMs.getAsLong());
         }
     }
 
