@@ -1,7 +1,9 @@
 package io.streamwright.log;
 
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -10,6 +12,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TopicExistsException;
 
 /**
  * Admin operations on a log's topics, partition offsets and committed group offsets.
@@ -48,6 +51,48 @@ public interface LogTopics {
     void create(TopicSpec spec);
 
     /**
+     * Creates a topic unless it exists, and returns whether it was created. An existing topic keeps its partitions and
+     * settings, and needs no CREATE ACL.
+     */
+    default boolean createIfMissing(TopicSpec spec) {
+        if (names().contains(spec.name())) {
+            return false;
+        }
+        try {
+            create(spec);
+            return true;
+        } catch (TopicExistsException createdMeanwhile) {
+            return false;
+        }
+    }
+
+    /**
+     * Changes some of a topic's settings. It does not {@linkplain #confirmConfig confirm} them.
+     *
+     * @param remove the settings that return to their defaults
+     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if a setting is invalid; nothing was changed
+     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the topic does not exist
+     */
+    default void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
+        throw new UnsupportedOperationException("the settings of topic " + topic + " cannot be changed on this log");
+    }
+
+    /**
+     * Returns the compaction and retention settings of a topic that was created when the embedded log ignored them. They
+     * delete nothing until they are {@linkplain #confirmConfig confirmed}. Empty for all other topics.
+     */
+    default Map<String, String> unconfirmedConfig(String topic) {
+        return Map.of();
+    }
+
+    /**
+     * Puts a topic's {@link #unconfirmedConfig} into effect, which may delete records at once.
+     *
+     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if a setting is invalid; alter it first
+     */
+    default void confirmConfig(String topic) {}
+
+    /**
      * Returns the log start offset of each partition.
      *
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a partition does not exist
@@ -84,6 +129,14 @@ public interface LogTopics {
     /** Returns how long compaction keeps a topic's tombstones ({@code delete.retention.ms}); empty if it is not compacted. */
     default OptionalLong tombstoneRetentionMs(String topic) {
         return OptionalLong.empty();
+    }
+
+    /**
+     * Returns, by partition, the offset below which compaction may have removed tombstones. A log that reports these
+     * offsets removes no further tombstones ahead of an assigned reader. Other logs return none.
+     */
+    default Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
+        return Map.of();
     }
 
     /** Returns whether the log deletes the committed offsets of inactive groups ({@code offsets.retention.minutes}). */
@@ -162,4 +215,20 @@ public interface LogTopics {
      * offset has no effect.
      */
     void deleteRecordsBefore(Map<TopicPartition, Long> offsets);
+
+    /** Returns the latest transaction of each transactional id that this client can see, sorted by id. */
+    default List<TransactionListing> transactions() {
+        throw new UnsupportedOperationException("this log cannot list its transactions");
+    }
+
+    /**
+     * Copies an embedded log as of one instant, while it stays in use. The copy has every commit that was acknowledged
+     * before the call, and opens as {@code embedded:TARGET}.
+     *
+     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the target is neither missing nor empty
+     * @throws UnsupportedOperationException if the log is not in a directory
+     */
+    default void backup(Path target) {
+        throw new UnsupportedOperationException("only a log at an embedded:DIR address can be backed up");
+    }
 }

@@ -2,6 +2,8 @@ package io.streamwright.testing;
 
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TransactionListing;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -123,5 +125,35 @@ final class FaultyTopics implements LogTopics {
         faults.run(
                 Invocation.onPartitions(LogCall.DELETE_RECORDS, offsets.keySet()),
                 () -> topics.deleteRecordsBefore(offsets));
+    }
+
+    @Override
+    public void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
+        topics.alterConfig(topic, set, remove);
+    }
+
+    @Override
+    public Map<String, String> unconfirmedConfig(String topic) {
+        return topics.unconfirmedConfig(topic);
+    }
+
+    @Override
+    public void confirmConfig(String topic) {
+        topics.confirmConfig(topic);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
+        return topics.tombstoneHorizons(partitions);
+    }
+
+    @Override
+    public List<TransactionListing> transactions() {
+        return topics.transactions();
+    }
+
+    @Override
+    public void backup(Path target) {
+        topics.backup(target);
     }
 }

@@ -5,14 +5,18 @@ import static io.streamwright.log.kafka.KafkaFailures.await;
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TransactionListing;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.log.kafka.access.ConnectionCheck;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,8 +26,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
+import org.apache.kafka.clients.admin.DescribeTransactionsResult;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -33,15 +40,19 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 
@@ -63,6 +74,7 @@ record KafkaTopics(
         Clock clock)
         implements LogTopics {
     private static final Duration CREATION_LIMIT = Duration.ofSeconds(30);
+    private static final Duration CONFIG_PROPAGATION_LIMIT = Duration.ofSeconds(3);
     private static final long CREATION_POLL_MS = 5;
 
     @Override
@@ -157,6 +169,26 @@ record KafkaTopics(
     }
 
     @Override
+    public void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
+        description(topic);
+        List<AlterConfigOp> changes = new ArrayList<>();
+        set.forEach((name, value) ->
+                changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
+        remove.forEach(name -> changes.add(new AlterConfigOp(new ConfigEntry(name, ""), AlterConfigOp.OpType.DELETE)));
+        Map<String, String> before = settings.ownOfTopic(topic);
+        try {
+            await(admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), changes))
+                    .all());
+        } catch (TopicAuthorizationException refused) {
+            throw rights.explainTopic(refused, AclOperation.ALTER_CONFIGS, Set.of(topic));
+        }
+        // Brokers normalize values, so a change that succeeded may never show: the wait is short and cannot fail.
+        if (!before.entrySet().containsAll(set.entrySet()) || !Collections.disjoint(before.keySet(), remove)) {
+            pollUntil(() -> !settings.ownOfTopic(topic).equals(before), CONFIG_PROPAGATION_LIMIT);
+        }
+    }
+
+    @Override
     public boolean canDelete() {
         return true;
     }
@@ -172,14 +204,21 @@ record KafkaTopics(
     }
 
     /** Waits for a topic creation or deletion to propagate from the controller to the brokers. */
-    private void awaitHeard(BooleanSupplier heard, String otherwise) {
+    private void awaitHeard(BooleanSupplier propagated, String otherwise) {
+        if (!pollUntil(propagated, CREATION_LIMIT)) {
+            throw new TimeoutException(otherwise + " after " + CREATION_LIMIT.toSeconds() + " s");
+        }
+    }
+
+    private boolean pollUntil(BooleanSupplier condition, Duration limit) {
         long startNanos = clock.nanoTime();
-        while (!heard.getAsBoolean()) {
-            if (clock.nanoTime() - startNanos > CREATION_LIMIT.toNanos()) {
-                throw new TimeoutException(otherwise + " after " + CREATION_LIMIT.toSeconds() + " s");
+        while (!condition.getAsBoolean()) {
+            if (clock.nanoTime() - startNanos > limit.toNanos()) {
+                return false;
             }
             Pause.forMs(CREATION_POLL_MS);
         }
+        return true;
     }
 
     private boolean hasLeaders(TopicSpec spec) {
@@ -350,6 +389,34 @@ record KafkaTopics(
                     refused,
                     AclOperation.DELETE,
                     offsets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        }
+    }
+
+    @Override
+    public List<TransactionListing> transactions() {
+        contact.ensure();
+        List<String> ids = await(admin.listTransactions().all()).stream()
+                .map(listed -> listed.transactionalId())
+                .distinct()
+                .sorted()
+                .toList();
+        DescribeTransactionsResult response = admin.describeTransactions(ids);
+        return ids.stream().flatMap(id -> transaction(response, id).stream()).toList();
+    }
+
+    private static Optional<TransactionListing> transaction(DescribeTransactionsResult response, String id) {
+        try {
+            TransactionDescription found = await(response.description(id));
+            return Optional.of(new TransactionListing(
+                    id,
+                    found.producerId(),
+                    found.producerEpoch(),
+                    found.state().toString(),
+                    found.transactionTimeoutMs(),
+                    found.state() == TransactionState.ONGOING ? found.transactionStartTimeMs() : OptionalLong.empty(),
+                    found.topicPartitions()));
+        } catch (TransactionalIdNotFoundException expiredMeanwhile) {
+            return Optional.empty();
         }
     }
 }
