@@ -29,9 +29,12 @@ final class ArrowsTest {
             classes().should(Violations.noneOf("use only what their package may use", ArrowsTest::forbiddenArrows));
 
     @ArchTest
-    static final ArchRule rocksDb_isSeenByTwoPackagesOnly = noClasses()
+    static final ArchRule rocksDb_isSeenByStorageOnly = noClasses()
             .that()
-            .resideOutsideOfPackages("io.streamwright.store.rocksdb..", "io.streamwright.log.embedded.storage..")
+            .resideOutsideOfPackages(
+                    "io.streamwright.rocksdb",
+                    "io.streamwright.store.rocksdb..",
+                    "io.streamwright.log.embedded.storage..")
             .and()
             .doNotHaveFullyQualifiedName("io.streamwright.state.RocksDBConfigSetter") // what programs implement
             .should()

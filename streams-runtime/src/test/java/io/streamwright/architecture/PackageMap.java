@@ -33,12 +33,13 @@ final class PackageMap {
 
             loop          :
             lock          :
+            rocksdb       :
             metrics       : PUBLIC loop
             log           : . errors loop metrics
-            log.embedded  : . errors loop lock metrics log
+            log.embedded  : . errors loop lock rocksdb metrics log
             log.kafka     : . errors loop lock metrics log
             store         : PUBLIC topology loop metrics log
-            store.rocksdb : PUBLIC topology loop lock metrics log store
+            store.rocksdb : PUBLIC topology loop lock rocksdb metrics log store
             transaction   : PUBLIC topology loop metrics log store
             task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time
             task.input    : PUBLIC loop log

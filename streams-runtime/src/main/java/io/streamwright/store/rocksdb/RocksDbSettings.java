@@ -1,5 +1,6 @@
 package io.streamwright.store.rocksdb;
 
+import io.streamwright.rocksdb.RocksDbLibrary;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -8,7 +9,6 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
 
 /**
@@ -27,6 +27,9 @@ final class RocksDbSettings {
     /** Keys that miss the memory tier are rarely in a write buffer, so a Bloom filter saves most searches of it. */
     private static final double WRITE_BUFFER_FILTER_RATIO = 0.01;
 
+    /** Every write buffer is charged a whole block. With RocksDB's 1 MiB, a few dozen tasks exhaust the budget and flush constantly. */
+    private static final long ARENA_BLOCK_BYTES = 64L << 10;
+
     private static final int BLOCK_BYTES = 8 << 10;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int BACKGROUND_JOBS = 2;
@@ -37,7 +40,7 @@ final class RocksDbSettings {
     private static final BloomFilter FILTER;
 
     static {
-        RocksDB.loadLibrary();
+        RocksDbLibrary.load();
         CACHE = new LRUCache(SHARED_CACHE_BYTES);
         WRITE_BUFFERS = new WriteBufferManager(SHARED_WRITE_BUFFER_BYTES, CACHE, false);
         FILTER = new BloomFilter(BLOOM_BITS_PER_KEY);
@@ -62,6 +65,7 @@ final class RocksDbSettings {
     static ColumnFamilyOptions columnFamily(long writeBufferBytes) {
         return new ColumnFamilyOptions()
                 .setWriteBufferSize(writeBufferBytes)
+                .setArenaBlockSize(ARENA_BLOCK_BYTES)
                 .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_RATIO)

@@ -1,6 +1,7 @@
 package io.streamwright.store.rocksdb;
 
 import io.streamwright.processor.TaskId;
+import io.streamwright.rocksdb.RocksDbLibrary;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.FlushLimits;
 import io.streamwright.store.committed.PersistentStorageProvider;
@@ -18,6 +19,7 @@ public final class RocksDbStorageProvider implements PersistentStorageProvider {
     @Override
     public CommittedStorage open(
             TaskId taskId, Path directory, List<StoreLayout> stores, FlushLimits limits, Map<String, Object> configs) {
+        RocksDbLibrary.load(); // not in a static initializer, whose failure would hide the cause
         DirectoryLock lock = DirectoryLock.take(taskId, directory);
         try {
             return RocksDbStorage.open(taskId, lock, stores, limits, configs);

@@ -1,0 +1,36 @@
+package io.streamwright.rocksdb;
+
+import java.io.IOException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.RocksDB;
+
+/** Loads the native library of RocksDB. Thread-safe. */
+public final class RocksDbLibrary {
+    private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
+
+    private RocksDbLibrary() {}
+
+    /**
+     * Loads the library unless it is loaded already.
+     *
+     * @throws InvalidConfigurationException if it cannot be unpacked or linked; the call may be repeated
+     */
+    public static void load() {
+        String directory = System.getenv(DIRECTORY_VARIABLE);
+        try {
+            // After a failure of RocksDB.loadLibrary itself, later calls would only time out.
+            NativeLibraryLoader.getInstance().loadLibrary(directory);
+            RocksDB.loadLibrary();
+        } catch (IOException | RuntimeException | UnsatisfiedLinkError cause) {
+            String setting = directory == null || directory.isEmpty()
+                    ? "java.io.tmpdir=" + System.getProperty("java.io.tmpdir")
+                    : DIRECTORY_VARIABLE + "=" + directory;
+            throw new InvalidConfigurationException(
+                    "cannot load the native library of RocksDB, which is unpacked into " + setting + " (" + cause
+                            + "). Set -Djava.io.tmpdir or the environment variable " + DIRECTORY_VARIABLE
+                            + " to an existing, writable directory that has 20 MB free and is not mounted noexec",
+                    cause);
+        }
+    }
+}
