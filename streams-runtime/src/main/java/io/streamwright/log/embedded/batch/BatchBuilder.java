@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.batch;
 
+import io.streamwright.log.LogRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
@@ -113,6 +114,26 @@ public final class BatchBuilder {
         RecordBatch batch = finish(bytes, 0, producerId, epoch, baseSequence, count, baseTimestamp, maxTimestamp);
         clear();
         return batch;
+    }
+
+    /** Adds a record to a compacted batch that starts at the given offset. */
+    void addCompacted(LogRecord record, long baseOffset) {
+        ensureRoom(Varints.MAX_LONG_BYTES);
+        position = Varints.putSigned(buffer, position, record.offset() - baseOffset);
+        add(record.timestamp(), record.key(), record.value(), record.headers());
+    }
+
+    /** Returns the compacted batch, which has no offset yet, and empties the builder. */
+    RecordBatch sealCompacted(long offsetSpan) {
+        byte[] bytes = Arrays.copyOf(buffer, position);
+        bytes[BatchFormat.MAGIC] = BatchFormat.COMPACTED_MAGIC;
+        BatchFormat.putLong(bytes, BatchFormat.OFFSET_SPAN, offsetSpan);
+        BatchFormat.putInt(bytes, BatchFormat.COUNT, count);
+        BatchFormat.putLong(bytes, BatchFormat.BASE_TIMESTAMP, baseTimestamp);
+        BatchFormat.putLong(bytes, BatchFormat.MAX_TIMESTAMP, maxTimestamp);
+        BatchFormat.putInt(bytes, BatchFormat.CHECKSUM, BatchFormat.checksum(bytes));
+        clear();
+        return RecordBatch.sealed(bytes);
     }
 
     /** Forgets the records added since the last batch. */

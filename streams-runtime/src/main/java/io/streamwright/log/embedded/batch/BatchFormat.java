@@ -27,6 +27,10 @@ import java.util.zip.CRC32C;
  * <p>A record consists of timestamp delta, key, value, header count and headers. Nullable byte strings are prefixed
  * with their length plus one, or zero for null; numbers are {@link Varints}. A record's offset is the base offset plus
  * its index.
+ *
+ * <p>A compacted batch (magic 2) holds the surviving committed records of a range of offsets, and belongs to no
+ * transaction. The length of the range replaces the producer epoch, and each record starts with its offset delta. The
+ * batches of a partition thus stay contiguous, and a missing one is always damage.
  */
 final class BatchFormat {
     static final int BASE_OFFSET = 0;
@@ -36,6 +40,7 @@ final class BatchFormat {
     static final int FLAGS = 21;
     static final int PRODUCER_ID = 24;
     static final int EPOCH = 32;
+    static final int OFFSET_SPAN = EPOCH;
     static final int BASE_SEQUENCE = 40;
     static final int COUNT = 44;
     static final int BASE_TIMESTAMP = 48;
@@ -43,6 +48,7 @@ final class BatchFormat {
     static final int HEADER_BYTES = 64;
 
     static final byte CURRENT_MAGIC = 1;
+    static final byte COMPACTED_MAGIC = 2;
     static final int FLAG_CONTROL = 1;
     static final int FLAG_COMMIT = 2;
 

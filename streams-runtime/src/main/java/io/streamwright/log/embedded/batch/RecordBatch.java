@@ -6,11 +6,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
 
 /**
- * A batch with its header decoded: either records of one transaction or an end marker.
+ * A batch with its header decoded: records of one transaction, an end marker, or the result of compaction.
  *
  * <p>Immutable after {@link #placeAt}. The bytes are shared with storage and readers and must not be modified.
  */
 public final class RecordBatch {
+    /** Ends the messages about damaged data. */
+    public static final String REMEDY_FOR_DAMAGE =
+            "restore a backup, or salvage the rest into a new directory with the command line's `repair` command";
+
     private final byte[] bytes;
     private final boolean control;
     private final boolean commit;
@@ -50,7 +54,7 @@ public final class RecordBatch {
         if (!damage.isEmpty()) {
             throw new CorruptRecordException("batch of partition " + partition + " at offset " + baseOffset
                     + " of the log in " + log + " is corrupt: " + damage
-                    + "; restore the directory from a copy, or delete the records before the next intact offset");
+                    + "; " + REMEDY_FOR_DAMAGE);
         }
         return new RecordBatch(bytes);
     }
@@ -59,8 +63,9 @@ public final class RecordBatch {
         if (bytes.length < BatchFormat.HEADER_BYTES) {
             return bytes.length + " bytes are less than a header";
         }
-        if (bytes[BatchFormat.MAGIC] != BatchFormat.CURRENT_MAGIC) {
-            return "format " + bytes[BatchFormat.MAGIC] + " is not " + BatchFormat.CURRENT_MAGIC;
+        if (bytes[BatchFormat.MAGIC] != BatchFormat.CURRENT_MAGIC
+                && bytes[BatchFormat.MAGIC] != BatchFormat.COMPACTED_MAGIC) {
+            return "format " + bytes[BatchFormat.MAGIC] + " is unknown";
         }
         int stored = BatchFormat.getInt(bytes, BatchFormat.CHECKSUM);
         int computed = BatchFormat.checksum(bytes);
@@ -87,14 +92,19 @@ public final class RecordBatch {
         return bytes.length;
     }
 
-    /** Returns the offset of the first record. */
+    /** Returns the first offset that the batch covers. */
     public long baseOffset() {
         return baseOffset;
     }
 
-    /** Returns the offset after the last record. */
+    /** Returns the offset after the last one that the batch covers. */
     public long nextOffset() {
-        return baseOffset + count;
+        return baseOffset + (isCompacted() ? BatchFormat.getLong(bytes, BatchFormat.OFFSET_SPAN) : count);
+    }
+
+    /** Returns whether the batch holds committed records of any transactions; it then has no producer id or epoch. */
+    public boolean isCompacted() {
+        return bytes[BatchFormat.MAGIC] == BatchFormat.COMPACTED_MAGIC;
     }
 
     public int count() {

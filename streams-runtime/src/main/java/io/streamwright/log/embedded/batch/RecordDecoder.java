@@ -2,6 +2,7 @@ package io.streamwright.log.embedded.batch;
 
 import io.streamwright.log.LogRecord;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -27,13 +28,13 @@ final class RecordDecoder {
     }
 
     List<LogRecord> decode(long fromOffset) {
-        LogRecord[] records = new LogRecord[(int) Math.max(0, baseOffset + count - Math.max(fromOffset, baseOffset))];
-        int skipped = count - records.length;
+        boolean compacted = bytes[BatchFormat.MAGIC] == BatchFormat.COMPACTED_MAGIC;
+        List<LogRecord> records = new ArrayList<>(count);
         try {
             for (int index = 0; index < count; index++) {
-                LogRecord record = next(baseOffset + index);
-                if (index >= skipped) {
-                    records[index - skipped] = record;
+                LogRecord record = next(baseOffset + (compacted ? signed() : index));
+                if (record.offset() >= fromOffset) {
+                    records.add(record);
                 }
             }
         } catch (IndexOutOfBoundsException | IllegalArgumentException | NegativeArraySizeException cause) {
@@ -44,7 +45,7 @@ final class RecordDecoder {
             throw new CorruptRecordException("batch at offset " + baseOffset + " has " + (bytes.length - position)
                     + " bytes behind its " + count + " records");
         }
-        return Arrays.asList(records);
+        return records;
     }
 
     private LogRecord next(long offset) {

@@ -63,7 +63,7 @@ final class GroupCommit {
         long startOffset = partition.view().visible().startOffset();
         storage.readBatches(partition.key(), startOffset, first -> {
             if (first.baseOffset() <= startOffset) {
-                write.dropBatchesBefore(partition.key(), first.baseOffset());
+                write.dropBatches(partition.key(), 0, first.baseOffset(), 0);
                 partition.droppedBefore(first.baseOffset());
             }
             return false;

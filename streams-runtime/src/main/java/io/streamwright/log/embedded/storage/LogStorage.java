@@ -1,6 +1,7 @@
 package io.streamwright.log.embedded.storage;
 
 import io.streamwright.log.embedded.batch.RecordBatch;
+import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -42,6 +43,21 @@ public interface LogStorage extends AutoCloseable {
      *     delivered
      */
     void readBatches(PartitionKey partition, long fromOffset, Predicate<RecordBatch> consumer);
+
+    /**
+     * Does background upkeep, above all freeing the space of deleted batches. It may take long; one thread calls it.
+     *
+     * @param urgentOnly whether to leave small amounts for a later call
+     * @return whether space was reclaimed
+     */
+    default boolean maintain(boolean urgentOnly) {
+        return false;
+    }
+
+    /** Copies the storage as of one write into a missing or empty directory. Any thread may call it. */
+    default void backup(Path target) {
+        throw new UnsupportedOperationException(location() + " is not in a directory and cannot be backed up");
+    }
 
     /** Closes storage. Idempotent. */
     @Override

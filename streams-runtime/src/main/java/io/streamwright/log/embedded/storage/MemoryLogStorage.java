@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the log on the heap, for tests and for applications that need no persistence.
  *
- * <p>Thread-safe. Writes are not isolated, but readers never see partial ones because they stay below the published
- * offsets. Data survives {@link #close}, so a log can be reopened on the same object.
+ * <p>Thread-safe. Each batch is looked up under the monitor that writes hold, so no reader sees a range half
+ * replaced. Data survives {@link #close}, so a log can be reopened on the same object.
  */
 public final class MemoryLogStorage implements LogStorage {
     private final String name;
@@ -31,7 +31,7 @@ public final class MemoryLogStorage implements LogStorage {
     }
 
     @Override
-    public void write(StorageWrite write, boolean sync) {
+    public synchronized void write(StorageWrite write, boolean sync) {
         write.replay(new StorageWrite.Sink() {
             @Override
             public void append(PartitionKey partition, RecordBatch batch) {
@@ -48,8 +48,8 @@ public final class MemoryLogStorage implements LogStorage {
             }
 
             @Override
-            public void dropBatchesBefore(PartitionKey partition, long offset) {
-                batchesOf(partition).headMap(offset, false).clear();
+            public void dropBatches(PartitionKey partition, long startOffset, long endOffset) {
+                batchesOf(partition).subMap(startOffset, endOffset).clear();
             }
         });
     }
@@ -74,15 +74,18 @@ public final class MemoryLogStorage implements LogStorage {
 
     @Override
     public void readBatches(PartitionKey partition, long fromOffset, Predicate<RecordBatch> consumer) {
-        ConcurrentNavigableMap<Long, RecordBatch> all = batchesOf(partition);
-        Map.Entry<Long, RecordBatch> floor = all.floorEntry(fromOffset);
-        boolean holdsOffset = floor != null && floor.getValue().nextOffset() > fromOffset;
-        long first = holdsOffset && floor != null ? floor.getKey() : fromOffset;
-        for (RecordBatch batch : all.tailMap(first, true).values()) {
-            if (!consumer.test(batch)) {
-                return;
-            }
+        RecordBatch batch = firstFrom(partition, fromOffset);
+        while (batch != null && consumer.test(batch)) {
+            batch = firstFrom(partition, batch.nextOffset());
         }
+    }
+
+    private synchronized @Nullable RecordBatch firstFrom(PartitionKey partition, long offset) {
+        Map.Entry<Long, RecordBatch> entry = batchesOf(partition).floorEntry(offset);
+        if (entry == null || entry.getValue().nextOffset() <= offset) {
+            entry = batchesOf(partition).higherEntry(offset);
+        }
+        return entry == null ? null : entry.getValue();
     }
 
     @Override

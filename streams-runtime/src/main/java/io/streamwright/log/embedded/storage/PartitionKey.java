@@ -22,6 +22,16 @@ public record PartitionKey(int topicId, String topic, int partition) {
                 .array();
     }
 
+    /** Returns the key of the partition's snapshot in {@link StateTable#PARTITIONS}. */
+    public String snapshotKey() {
+        return topicId + "-" + partition;
+    }
+
+    /** Returns the key of the partition's usage in the same table. */
+    public String usageKey() {
+        return snapshotKey() + "/usage";
+    }
+
     public TopicPartition topicPartition() {
         return new TopicPartition(topic, partition);
     }

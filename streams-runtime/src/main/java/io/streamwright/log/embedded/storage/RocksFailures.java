@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.storage;
 
+import io.streamwright.log.embedded.batch.RecordBatch;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.rocksdb.RocksDBException;
@@ -12,20 +13,24 @@ import org.rocksdb.Status;
  */
 record RocksFailures(String directory) {
 
-    KafkaStorageException writing(RocksDBException cause) {
-        return new KafkaStorageException("the log in " + directory + " could not be written: " + reason(cause), cause);
+    /** Translates the failure of an action, given as a participle such as "written". */
+    KafkaStorageException couldNotBe(String action, Exception cause) {
+        String reason = cause instanceof RocksDBException rocks ? reason(rocks) : cause.toString();
+        return new KafkaStorageException("the log in " + directory + " could not be " + action + ": " + reason, cause);
     }
 
-    KafkaStorageException opening(RocksDBException cause) {
-        return new KafkaStorageException("the log in " + directory + " could not be opened: " + reason(cause), cause);
+    /** Tells wrong or missing files from other I/O errors. The Java binding has no subcode for a missing file. */
+    static boolean isDamage(RocksDBException cause) {
+        return codeOf(cause) != Status.Code.IOError
+                || String.valueOf(cause.getMessage()).contains("No such file or directory");
     }
 
     /** Translates a read failure, distinguishing corruption from I/O errors. */
     RuntimeException reading(String what, RocksDBException cause) {
         if (codeOf(cause) == Status.Code.Corruption) {
             return new CorruptRecordException(
-                    what + " of the log in " + directory + " is corrupt: " + cause.getMessage()
-                            + "; restore the directory from a copy",
+                    what + " of the log in " + directory + " is corrupt: " + cause.getMessage() + "; "
+                            + RecordBatch.REMEDY_FOR_DAMAGE,
                     cause);
         }
         return new KafkaStorageException(
@@ -34,7 +39,7 @@ record RocksFailures(String directory) {
 
     private static String reason(RocksDBException cause) {
         if (cause.getStatus() != null && cause.getStatus().getSubCode() == Status.SubCode.NoSpace) {
-            return "the disk is full; free space and the log goes on by itself (" + cause.getMessage() + ")";
+            return "the disk is full; the log resumes when space is freed (" + cause.getMessage() + ")";
         }
         return String.valueOf(cause.getMessage());
     }

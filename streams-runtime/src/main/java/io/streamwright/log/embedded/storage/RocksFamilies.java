@@ -1,19 +1,22 @@
 package io.streamwright.log.embedded.storage;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.DBOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 
 /**
  * An open database with one column family for batches and one per state table.
@@ -21,17 +24,19 @@ import org.rocksdb.RocksDBException;
  * <p>Thread-safe, except that {@link #close} needs exclusive access, which the storage's lock ensures.
  */
 final class RocksFamilies implements AutoCloseable {
+    private static final byte[] LOG_ID_KEY = name("log-id");
+
     private final RocksDB database;
     private final List<ColumnFamilyHandle> handles;
     private final ColumnFamilyHandle batches;
-    private final BlobCollection blobCollection;
+
     private final Map<StateTable, ColumnFamilyHandle> tables = new EnumMap<>(StateTable.class);
 
     private RocksFamilies(RocksDB database, List<ColumnFamilyHandle> handles) {
         this.database = database;
         this.handles = handles;
         this.batches = handles.get(1);
-        this.blobCollection = new BlobCollection(database, batches);
+
         int next = 2;
         for (StateTable table : StateTable.values()) {
             tables.put(table, handles.get(next));
@@ -39,21 +44,41 @@ final class RocksFamilies implements AutoCloseable {
         }
     }
 
+    /** Opens an existing database for writing, which deletes the files that its manifest does not list. */
     static RocksFamilies open(Path directory, RocksTuning tuning) throws RocksDBException {
-        try {
-            Files.createDirectories(directory);
-        } catch (IOException cause) {
-            throw new UncheckedIOException("directory " + directory + " cannot be made", cause);
+        return open(directory, tuning, tuning.database());
+    }
+
+    private static RocksFamilies open(Path directory, RocksTuning tuning, DBOptions options) throws RocksDBException {
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        return new RocksFamilies(RocksDB.open(options, directory.toString(), descriptors(tuning), handles), handles);
+    }
+
+    static RocksFamilies create(Path directory, RocksTuning tuning) throws RocksDBException {
+        try (DBOptions options = new DBOptions(tuning.database())) {
+            return open(directory, tuning, options.setCreateIfMissing(true).setCreateMissingColumnFamilies(true));
         }
+    }
+
+    /** Opens a database without changing any file. */
+    static RocksFamilies openReadOnly(Path directory, RocksTuning tuning, UnaryOperator<DBOptions> adjust)
+            throws RocksDBException {
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        try (DBOptions options = new DBOptions(tuning.database())) {
+            return new RocksFamilies(
+                    RocksDB.openReadOnly(adjust.apply(options), directory.toString(), descriptors(tuning), handles),
+                    handles);
+        }
+    }
+
+    private static List<ColumnFamilyDescriptor> descriptors(RocksTuning tuning) {
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, tuning.state()));
         descriptors.add(new ColumnFamilyDescriptor(name("batches"), tuning.batches()));
         for (StateTable table : StateTable.values()) {
             descriptors.add(new ColumnFamilyDescriptor(name(table.name()), tuning.state()));
         }
-        List<ColumnFamilyHandle> handles = new ArrayList<>();
-        RocksDB database = RocksDB.open(tuning.database(), directory.toString(), descriptors, handles);
-        return new RocksFamilies(database, handles);
+        return descriptors;
     }
 
     private static byte[] name(String name) {
@@ -68,8 +93,45 @@ final class RocksFamilies implements AutoCloseable {
         return batches;
     }
 
-    BlobCollection blobCollection() {
-        return blobCollection;
+    /** Returns all families but the default one, which describes the database. */
+    List<ColumnFamilyHandle> withData() {
+        return handles.subList(1, handles.size());
+    }
+
+    /** Returns the log id; empty in format 1. */
+    Optional<String> logId() throws RocksDBException {
+        return Optional.ofNullable(database.get(LOG_ID_KEY)).map(id -> new String(id, StandardCharsets.UTF_8));
+    }
+
+    void storeLogId(String id) throws RocksDBException {
+        database.put(LOG_ID_KEY, id.getBytes(StandardCharsets.UTF_8));
+        database.syncWal();
+    }
+
+    long batchTableBytes() throws RocksDBException {
+        return database.getLongProperty(batches, "rocksdb.live-sst-files-size");
+    }
+
+    long blobBytes() throws RocksDBException {
+        return database.getLongProperty(batches, "rocksdb.live-blob-file-size");
+    }
+
+    /** Writes all memtables to files, after which RocksDB deletes the write-ahead files. */
+    void flush() throws RocksDBException {
+        try (FlushOptions options = new FlushOptions()) {
+            database.flush(options.setWaitForFlush(true).setAllowWriteStall(true), handles);
+        }
+    }
+
+    void forEach(StateTable table, BiConsumer<String, byte[]> entries) throws RocksDBException {
+        try (RocksIterator iterator = database.newIterator(of(table))) {
+            for (iterator.seekToFirst();
+                    iterator.isValid() && !WriteCounters.isCounter(iterator.key());
+                    iterator.next()) {
+                entries.accept(new String(iterator.key(), StandardCharsets.UTF_8), iterator.value());
+            }
+            iterator.status();
+        }
     }
 
     ColumnFamilyHandle of(StateTable table) {

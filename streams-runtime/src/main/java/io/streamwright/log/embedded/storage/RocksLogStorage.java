@@ -1,10 +1,8 @@
 package io.streamwright.log.embedded.storage;
 
 import io.streamwright.log.embedded.batch.RecordBatch;
+import io.streamwright.rocksdb.RocksDbLibrary;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -13,12 +11,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the log in one RocksDB, whose write-ahead log makes a multi-partition write atomic, and durable with a single
@@ -28,34 +23,39 @@ import org.rocksdb.WriteOptions;
  * is taken per write and per tail cache miss, never per record.
  */
 public final class RocksLogStorage implements LogStorage {
-    private static final long READAHEAD_BYTES = 2L << 20;
+    private static final Logger LOG = LoggerFactory.getLogger(RocksLogStorage.class);
 
     private final Path directory;
+    private final FlushMode flush;
     private final RocksFailures failures;
     private final DirectoryLock directoryLock;
+    private final LogBackup backups;
     private final RocksTuning tuning = new RocksTuning();
-    private final WriteOptions unsynced = new WriteOptions();
-    private final WriteOptions synced;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
-    /** Guarded by the lock; null while storage is closed or could not be opened again. */
-    private @Nullable RocksFamilies families;
+    /** Guarded by the lock; null while storage is closed or could not be reopened. */
+    private @Nullable LogDatabase database;
+    /** The marker as of the last time the database was closed; null before that. */
+    private @Nullable LogMarker lastMarker;
 
     private boolean closed;
 
     private RocksLogStorage(Path directory, FlushMode flush, DirectoryLock directoryLock) {
-        this.synced = new WriteOptions().setSync(flush == FlushMode.SYNC);
         this.directory = directory;
+        this.flush = flush;
         this.directoryLock = directoryLock;
         this.failures = new RocksFailures(directory.toString());
+        this.backups = new LogBackup(directory);
     }
 
     /**
-     * Opens the storage in a directory, creating it if necessary.
+     * Opens the storage in a directory, creating it if there is none.
      *
-     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the directory is unusable
-     * @throws KafkaStorageException if the database cannot be opened
+     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the directory is unusable or the log is
+     *     damaged; the log was not changed
+     * @throws KafkaStorageException on an I/O error
      */
     public static RocksLogStorage open(Path directory, FlushMode flush) {
+        RocksDbLibrary.load();
         RocksLogStorage storage = new RocksLogStorage(directory, flush, DirectoryLock.take(directory));
         try {
             storage.recover();
@@ -73,47 +73,52 @@ public final class RocksLogStorage implements LogStorage {
 
     @Override
     public void recover() {
-        withLock(lock.writeLock(), () -> {
-            if (families != null) {
-                families.close();
-                families = null;
-            }
+        cancelReclaiming();
+        withLock(lock.writeLock(), "opened", () -> {
             if (closed) {
                 throw new KafkaStorageException("the log in " + directory + " is closed");
             }
-            try {
-                families = RocksFamilies.open(directory.resolve("log"), tuning);
-            } catch (RocksDBException cause) {
-                throw failures.opening(cause);
+            closeDatabase();
+            IntegrityCheck check = new IntegrityCheck(directory, tuning);
+            LogMarker marker = lastMarker;
+            if (marker == null) {
+                marker = check.identify();
+                backups.deleteCheckpoint();
+            } else {
+                check.verify(marker, 0);
+            }
+            database = LogDatabase.open(directory, marker, tuning, flush);
+        });
+    }
+
+    /** Reclaiming holds the read lock, possibly for minutes. */
+    private void cancelReclaiming() {
+        withLock(lock.readLock(), "closed", () -> {
+            if (database != null) {
+                database.reclaimer().cancel();
             }
         });
+    }
+
+    private void closeDatabase() throws IOException {
+        LogDatabase closing = database;
+        database = null;
+        if (closing != null) {
+            lastMarker = closing.marker();
+            closing.close();
+        }
     }
 
     @Override
     public void write(StorageWrite write, boolean sync) {
-        withLock(lock.readLock(), () -> {
-            RocksFamilies open = open();
-            try (WriteBatch batch = new WriteBatch((int) Math.min(Integer.MAX_VALUE, write.sizeBytes() + (1 << 10)))) {
-                open.blobCollection().beforeWrite(write.sizeBytes());
-                write.replay(new BatchSink(open, batch));
-                open.database().write(sync ? synced : unsynced, batch);
-            } catch (RocksDBException cause) {
-                throw failures.writing(cause);
-            } catch (SinkFailure failure) {
-                throw failures.writing(failure.rocks);
-            }
-        });
+        withLock(lock.readLock(), "written", () -> database().write(write, sync));
     }
 
     @Override
     public void forEach(StateTable table, BiConsumer<String, byte[]> entries) {
-        withLock(lock.readLock(), () -> {
-            RocksFamilies open = open();
-            try (RocksIterator iterator = open.database().newIterator(open.of(table))) {
-                for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
-                    entries.accept(new String(iterator.key(), StandardCharsets.UTF_8), iterator.value());
-                }
-                iterator.status();
+        withLock(lock.readLock(), "read", () -> {
+            try {
+                database().families().forEach(table, entries);
             } catch (RocksDBException cause) {
                 throw failures.reading("table " + table, cause);
             }
@@ -122,131 +127,90 @@ public final class RocksLogStorage implements LogStorage {
 
     @Override
     public void readBatches(PartitionKey partition, long fromOffset, Predicate<RecordBatch> consumer) {
-        withLock(lock.readLock(), () -> {
-            RocksFamilies open = open();
-            try (ReadOptions options = new ReadOptions().setReadaheadSize(READAHEAD_BYTES);
-                    RocksIterator iterator = open.database().newIterator(open.batches(), options)) {
-                read(iterator, partition, fromOffset, consumer);
-                iterator.status();
+        withLock(lock.readLock(), "read", () -> {
+            try (BatchIterator batches = new BatchIterator(database().families(), partition, 0, directory)) {
+                batches.read(fromOffset, consumer);
             } catch (RocksDBException cause) {
                 throw failures.reading(
-                        "a batch of " + partition.topicPartition() + " behind offset " + fromOffset, cause);
+                        "a batch of " + partition.topicPartition() + " at or after offset " + fromOffset, cause);
             }
         });
     }
 
-    private void read(
-            RocksIterator iterator, PartitionKey partition, long fromOffset, Predicate<RecordBatch> consumer) {
-        iterator.seekForPrev(partition.at(fromOffset));
-        if (!iterator.isValid() || !belongsTo(partition, iterator.key())) {
-            iterator.seek(partition.at(fromOffset));
-        }
-        for (; iterator.isValid(); iterator.next()) {
-            byte[] key = iterator.key();
-            if (!belongsTo(partition, key)) {
-                return;
-            }
-            RecordBatch batch = RecordBatch.parse(
-                    iterator.value(), offsetOf(key), directory.toString(), partition.topicPartition());
-            if (batch.nextOffset() > fromOffset && !consumer.test(batch)) {
-                return;
-            }
+    @Override
+    public boolean maintain(boolean urgentOnly) {
+        lock.readLock().lock();
+        try {
+            boolean reclaimed = database().reclaimer().reclaim(urgentOnly);
+            ManifestCopy.update(directory.resolve(LogFiles.DATABASE));
+            return reclaimed;
+        } catch (IOException | RocksDBException cause) {
+            throw failures.couldNotBe("cleaned up", cause);
+        } finally {
+            lock.readLock().unlock();
         }
     }
 
-    private static boolean belongsTo(PartitionKey partition, byte[] key) {
-        ByteBuffer fields = ByteBuffer.wrap(key);
-        return fields.getInt() == partition.topicId() && fields.getInt() == partition.partition();
+    @Override
+    public void backup(Path target) {
+        String action = "backed up to " + target;
+        try {
+            backups.copyTo(
+                    target,
+                    () -> withLock(
+                            lock.readLock(),
+                            action,
+                            () -> backups.checkpoint(database().families())));
+        } catch (IOException | RocksDBException cause) {
+            throw failures.couldNotBe(action, cause);
+        }
     }
 
-    private static long offsetOf(byte[] key) {
-        return ByteBuffer.wrap(key).getLong(2 * Integer.BYTES);
-    }
-
-    private RocksFamilies open() {
-        if (families == null) {
+    private LogDatabase database() {
+        if (database == null) {
             throw new KafkaStorageException("the log in " + directory + (closed ? " is closed" : " is not open"));
         }
-        return families;
+        return database;
     }
 
-    private static void withLock(Lock lock, Runnable action) {
-        lock.lock();
+    private void withLock(Lock held, String action, DiskAccess access) {
+        held.lock();
         try {
-            action.run();
+            access.run();
+        } catch (IOException | RocksDBException cause) {
+            throw failures.couldNotBe(action, cause);
         } finally {
-            lock.unlock();
+            held.unlock();
         }
     }
 
     @Override
     public void close() {
-        withLock(lock.writeLock(), () -> {
-            if (closed) {
-                return;
-            }
-            closed = true;
-            if (families != null) {
-                families.close();
-                families = null;
-            }
-            unsynced.close();
-            synced.close();
-            tuning.close();
-            try {
-                directoryLock.close();
-            } catch (IOException cause) {
-                throw new UncheckedIOException("directory " + directory + " could not be released", cause);
+        cancelReclaiming();
+        withLock(lock.writeLock(), "closed", () -> {
+            if (!closed) {
+                closed = true;
+                try (directoryLock;
+                        tuning) {
+                    prepareClose();
+                    closeDatabase();
+                }
             }
         });
     }
 
-    /** Fills a batch of RocksDB with the steps of a write. */
-    private record BatchSink(RocksFamilies families, WriteBatch target) implements StorageWrite.Sink {
-        @Override
-        public void append(PartitionKey partition, RecordBatch batch) {
-            step(() -> target.put(families.batches(), partition.at(batch.baseOffset()), batch.bytes()));
-        }
-
-        @Override
-        public void put(StateTable table, String key, byte @Nullable [] value) {
-            ColumnFamilyHandle family = families.of(table);
-            byte[] encoded = key.getBytes(StandardCharsets.UTF_8);
-            step(() -> {
-                if (value == null) {
-                    target.delete(family, encoded);
-                } else {
-                    target.put(family, encoded, value);
-                }
-            });
-        }
-
-        @Override
-        public void dropBatchesBefore(PartitionKey partition, long offset) {
-            step(() -> target.deleteRange(families.batches(), partition.at(0), partition.at(offset)));
-        }
-
-        private static void step(RocksStep step) {
-            try {
-                step.run();
-            } catch (RocksDBException cause) {
-                throw new SinkFailure(cause);
+    private void prepareClose() {
+        try {
+            if (database != null) {
+                database.prepareClose();
             }
+        } catch (IOException | RocksDBException cause) {
+            LOG.warn(
+                    "the log in {} did not close cleanly; the next start recovers it: {}", directory, cause.toString());
         }
     }
 
-    private interface RocksStep {
-        void run() throws RocksDBException;
-    }
-
-    /** Carries a checked exception through a sink that does not declare it. */
-    private static final class SinkFailure extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-        private final transient RocksDBException rocks;
-
-        SinkFailure(RocksDBException rocks) {
-            super(rocks);
-            this.rocks = rocks;
-        }
+    private interface DiskAccess {
+        void run() throws IOException, RocksDBException;
     }
 }

@@ -1,13 +1,14 @@
 package io.streamwright.log.embedded.storage;
 
+import io.streamwright.rocksdb.RocksDbLibrary;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksObject;
 
 /**
@@ -25,9 +26,17 @@ final class RocksTuning implements AutoCloseable {
     /** Values from this size on are written to blob files once and never again by compaction. */
     private static final long MIN_BLOB_BYTES = 1024;
 
-    private static final long BLOB_FILE_BYTES = 128L << 20;
+    /** A flush writes in key order, so small files mostly hold one topic and are deleted whole, without copying. */
+    private static final long BLOB_FILE_BYTES = 4L << 20;
+
+    private static final int MAX_OPEN_FILES = 512;
+    private static final long MANIFEST_BYTES = 4L << 20;
+    /** Reads slow down with each range deletion in a memtable. */
+    private static final int MAX_RANGE_DELETIONS = 2_000;
+    /** Level 0 holds little more than references to blobs, and fills while space is reclaimed. */
+    private static final int MAX_LEVEL0_FILES = 128;
     /** Without this limit, a rarely flushed table would prevent truncation of the shared write-ahead log. */
-    private static final long MAX_WAL_BYTES = 256L << 20;
+    private static final long MAX_WAL_BYTES = 64L << 20;
 
     private static final long WAL_BYTES_PER_SYNC = 1L << 20;
     private static final int KEPT_INFO_LOGS = 2;
@@ -38,11 +47,12 @@ final class RocksTuning implements AutoCloseable {
     private final ColumnFamilyOptions state;
 
     RocksTuning() {
-        RocksDB.loadLibrary();
+        RocksDbLibrary.load();
         blockCache = new LRUCache(BLOCK_CACHE_BYTES);
         database = new DBOptions()
-                .setCreateIfMissing(true)
-                .setCreateMissingColumnFamilies(true)
+                .setMaxOpenFiles(MAX_OPEN_FILES)
+                .setMaxFileOpeningThreads(1)
+                .setMaxManifestFileSize(MANIFEST_BYTES)
                 .setDbWriteBufferSize(ALL_MEMTABLES_BYTES)
                 .setMaxTotalWalSize(MAX_WAL_BYTES)
                 .setWalBytesPerSync(WAL_BYTES_PER_SYNC)
@@ -55,11 +65,18 @@ final class RocksTuning implements AutoCloseable {
                 .setTableFormatConfig(tables())
                 .setWriteBufferSize(BATCH_MEMTABLE_BYTES)
                 .setMaxWriteBufferNumber(MEMTABLES)
+                .setMergeOperatorName(WriteCounters.MERGE_OPERATOR)
+                .setMemtableMaxRangeDeletions(MAX_RANGE_DELETIONS)
+                .setLevel0SlowdownWritesTrigger(MAX_LEVEL0_FILES / 2)
+                .setLevel0StopWritesTrigger(MAX_LEVEL0_FILES)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setEnableBlobFiles(true)
                 .setMinBlobSize(MIN_BLOB_BYTES)
                 .setBlobFileSize(BLOB_FILE_BYTES);
         state = new ColumnFamilyOptions()
                 .setTableFormatConfig(tables())
+                .setMergeOperatorName(WriteCounters.MERGE_OPERATOR)
                 .setWriteBufferSize(STATE_MEMTABLE_BYTES)
                 .setMaxWriteBufferNumber(MEMTABLES);
     }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class StorageWrite {
     private final List<Append> appends = new ArrayList<>();
     private final Map<StateTable, Map<String, Optional<byte[]>>> values = new EnumMap<>(StateTable.class);
-    private final Map<PartitionKey, Long> dropsBefore = new LinkedHashMap<>();
+    private final List<Drop> drops = new ArrayList<>();
+    private long droppedBytes;
     private long bytes;
 
     /** Adds a batch at its base offset. */
@@ -41,13 +42,22 @@ public final class StorageWrite {
         values.computeIfAbsent(table, any -> new LinkedHashMap<>()).put(key, value);
     }
 
-    /** Deletes the batches that start before an offset, which must not include any appended in this write. */
-    public void dropBatchesBefore(PartitionKey partition, long offset) {
-        dropsBefore.merge(partition, offset, Math::max);
+    /**
+     * Deletes the batches that start in {@code [startOffset, endOffset)}, before this write's batches are appended.
+     *
+     * @param sizeBytes about how many bytes they have
+     */
+    public void dropBatches(PartitionKey partition, long startOffset, long endOffset, long sizeBytes) {
+        drops.add(new Drop(partition, startOffset, endOffset));
+        droppedBytes += sizeBytes;
+    }
+
+    long droppedBytes() {
+        return droppedBytes;
     }
 
     public boolean isEmpty() {
-        return appends.isEmpty() && values.isEmpty() && dropsBefore.isEmpty();
+        return appends.isEmpty() && values.isEmpty() && drops.isEmpty();
     }
 
     /** Returns about how many bytes it holds. */
@@ -57,7 +67,7 @@ public final class StorageWrite {
 
     /** Hands everything to the sink. */
     public void replay(Sink sink) {
-        dropsBefore.forEach(sink::dropBatchesBefore);
+        drops.forEach(drop -> sink.dropBatches(drop.partition, drop.startOffset, drop.endOffset));
         for (Append append : appends) {
             sink.append(append.partition, append.batch);
         }
@@ -71,8 +81,10 @@ public final class StorageWrite {
         /** Sets a value, or removes the key if the value is null. */
         void put(StateTable table, String key, byte @Nullable [] value);
 
-        void dropBatchesBefore(PartitionKey partition, long offset);
+        void dropBatches(PartitionKey partition, long startOffset, long endOffset);
     }
+
+    private record Drop(PartitionKey partition, long startOffset, long endOffset) {}
 
     private record Append(PartitionKey partition, RecordBatch batch) {}
 }

@@ -89,7 +89,7 @@ final class RocksLogStorageTest {
     void droppedBatches_areGone_andTheOthersStay() {
         append(KEY, batch(0, 3, 10), batch(3, 2, 5000), batch(5, 4, 10));
         StorageWrite write = new StorageWrite();
-        write.dropBatchesBefore(KEY, 3);
+        write.dropBatches(KEY, 0, 3, 100);
         storage.write(write, true);
         assertThat(baseOffsetsFrom(KEY, 0)).containsExactly(3L, 5L);
     }

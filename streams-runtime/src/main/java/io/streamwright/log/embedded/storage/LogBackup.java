@@ -1,0 +1,65 @@
+package io.streamwright.log.embedded.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Copies an open log. A RocksDB checkpoint first pins the files of one instant with hard links. They are then copied
+ * without holding up the log, so that the backup shares no file with it.
+ *
+ * <p>Thread-safe: backups share the checkpoint's directory, so they run one at a time.
+ */
+final class LogBackup {
+    private static final String CHECKPOINT = "backup-checkpoint";
+
+    private final Path directory;
+    private final Path checkpoint;
+    private String logId = "";
+    private long writesBefore;
+
+    LogBackup(Path directory) {
+        this.directory = directory;
+        this.checkpoint = directory.resolve(LogFiles.DATABASE).resolve(CHECKPOINT);
+    }
+
+    /**
+     * Writes a backup and reads all of it back. The target cannot be opened until that has succeeded.
+     *
+     * @param takeCheckpoint calls {@link #checkpoint} while keeping the database open
+     */
+    synchronized void copyTo(Path target, Runnable takeCheckpoint) throws IOException, RocksDBException {
+        LogFiles.createTarget(directory, target);
+        Path database = target.resolve(LogFiles.DATABASE);
+        try {
+            takeCheckpoint.run();
+            for (Path file : LogFiles.list(checkpoint, LogFiles.ANY)) {
+                LogFiles.sync(Files.copy(file, database.resolve(LogFiles.name(file))));
+            }
+        } finally {
+            deleteCheckpoint();
+        }
+        LogFiles.sync(database);
+        try (RocksTuning tuning = new RocksTuning()) {
+            long writes = new IntegrityCheck(target, tuning)
+                    .verify(LogMarker.of(logId, LogMarker.State.READY, writesBefore), Long.MAX_VALUE);
+            MarkerFile.store(target, LogMarker.of(logId, LogMarker.State.READY, writes));
+        }
+    }
+
+    synchronized void checkpoint(RocksFamilies families) throws RocksDBException {
+        logId = families.logId().orElseThrow();
+        writesBefore = WriteCounters.lastWrite(families);
+        try (Checkpoint links = Checkpoint.create(families.database())) {
+            links.createCheckpoint(checkpoint.toString());
+        }
+    }
+
+    /** Releases the pinned files, also those of a backup that a crash interrupted. */
+    void deleteCheckpoint() throws IOException {
+        LogFiles.deleteScratch(checkpoint);
+        LogFiles.deleteScratch(checkpoint.resolveSibling(CHECKPOINT + ".tmp"));
+    }
+}
