@@ -86,11 +86,11 @@ final class ApplicationResetTest {
                 }
             }
 
-            assertThat(ApplicationReset.of(settings(address, "shop")).plan().emptiedTopics())
+            assertThat(ApplicationReset.of(settings(address, "shop")).plan().deletedTopics())
                     .containsExactly("shop-archive-index-changelog", DeploymentTopic.nameFor("shop"));
             assertThat(ApplicationReset.of(settings(address, "shop-archive"))
                             .plan()
-                            .emptiedTopics())
+                            .deletedTopics())
                     .containsExactly("shop-archive-rows-changelog", DeploymentTopic.nameFor("shop-archive"));
         }
     }
@@ -115,8 +115,7 @@ final class ApplicationResetTest {
 
             ApplicationReset.of(settings(address, "crashed")).run();
 
-            assertThat(log.topics().startOffsets(Set.of(internal)))
-                    .isEqualTo(log.topics().endOffsets(Set.of(internal)));
+            assertThat(log.topics().names()).doesNotContain(internal.topic());
         }
     }
 

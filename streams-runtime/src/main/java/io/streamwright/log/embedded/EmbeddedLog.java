@@ -1,6 +1,8 @@
 package io.streamwright.log.embedded;
 
 import io.streamwright.log.LogClient;
+import io.streamwright.log.embedded.cleaner.CleanerLimits;
+import io.streamwright.log.embedded.cleaner.LogCleaner;
 import io.streamwright.log.embedded.execution.LogLoop;
 import io.streamwright.log.embedded.execution.LogRequest;
 import io.streamwright.log.embedded.execution.OpenProbe;
@@ -33,9 +35,12 @@ public final class EmbeddedLog implements AutoCloseable {
     private final Clock clock;
     private final PublishedTopics topics;
     private final LogLoop loop;
+    private final LogCleaner cleaner;
     /** Null if the log is driven manually. */
     private final @Nullable LoopThread thread;
 
+    // Volatile: set once after recovery, read by the closing thread.
+    private volatile @Nullable LoopThread cleanerThread;
     // Volatile: set once by the loop thread before it first parks, so that senders can wake it.
     private volatile @Nullable Thread waiting;
     // Volatile: set by the closing thread, read by the loop.
@@ -52,6 +57,7 @@ public final class EmbeddedLog implements AutoCloseable {
                 settings.steps(),
                 settings.faults(),
                 ownThread ? () -> LockSupport.unpark(waiting) : this::step);
+        this.cleaner = new LogCleaner(storage, topics, loop::post, CleanerLimits.DEFAULT, clock);
         this.thread = ownThread ? LoopThread.start("log " + storage.location(), this::run) : null;
     }
 
@@ -62,12 +68,14 @@ public final class EmbeddedLog implements AutoCloseable {
      * @throws KafkaException if storage cannot be read
      */
     public static EmbeddedLog start(LogStorage storage, EmbeddedLogSettings settings, Clock clock) {
-        return opened(new EmbeddedLog(storage, settings, clock, true));
+        EmbeddedLog log = opened(new EmbeddedLog(storage, settings, clock, true));
+        log.cleanerThread = LoopThread.start("log cleaner " + storage.location(), log.cleaner::run);
+        return log;
     }
 
     /**
      * Opens a log without a thread, for tests: each call runs the loop synchronously. After advancing the clock, call
-     * {@link #step} to process timeouts.
+     * {@link #step} to process timeouts. Records are neither compacted nor expired.
      *
      * @param storage closed by the log, even if opening fails
      * @throws KafkaException if storage cannot be read
@@ -95,6 +103,7 @@ public final class EmbeddedLog implements AutoCloseable {
                 }
             }
         } finally {
+            cleaner.stop();
             loop.close(clock.nowMs());
         }
     }
@@ -156,7 +165,7 @@ public final class EmbeddedLog implements AutoCloseable {
         } catch (java.util.concurrent.TimeoutException late) {
             throw new TimeoutException(
                     "waited " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms for " + what + "; the log in "
-                            + storage.location() + " is busy or its disk does not answer",
+                            + storage.location() + " is busy or its disk does not respond",
                     late);
         } catch (InterruptedException interrupt) {
             throw new InterruptException(interrupt);
@@ -171,7 +180,8 @@ public final class EmbeddedLog implements AutoCloseable {
             loop.close(clock.nowMs());
         } else if (!thread.isCurrent()) {
             LockSupport.unpark(waiting);
-            if (!thread.join(REPLY_TIMEOUT)) {
+            LoopThread cleaning = cleanerThread;
+            if (!thread.join(REPLY_TIMEOUT) || (cleaning != null && !cleaning.join(REPLY_TIMEOUT))) {
                 throw new TimeoutException("the log in " + storage.location() + " did not close within "
                         + REPLY_TIMEOUT.toSeconds() + " s");
             }

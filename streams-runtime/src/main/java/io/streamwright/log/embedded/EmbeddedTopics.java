@@ -5,18 +5,27 @@ import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TransactionListing;
+import io.streamwright.log.embedded.execution.AlterTopic;
 import io.streamwright.log.embedded.execution.CreateTopic;
+import io.streamwright.log.embedded.execution.DeleteTopic;
 import io.streamwright.log.embedded.execution.FetchOffsets;
 import io.streamwright.log.embedded.execution.ListGroupOffsets;
+import io.streamwright.log.embedded.execution.ListTransactions;
 import io.streamwright.log.embedded.execution.TrimPartitions;
 import io.streamwright.log.embedded.read.CommittedReader;
 import io.streamwright.log.embedded.read.PartitionVisibility;
 import io.streamwright.log.embedded.read.TimeSearch;
 import io.streamwright.log.embedded.storage.PartitionKey;
+import io.streamwright.log.embedded.topic.CleanupPolicy;
+import io.streamwright.log.embedded.topic.TopicSettings;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
@@ -52,7 +61,7 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     public void create(TopicSpec spec) {
         String name = spec.name();
         if (!LEGAL_NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
-            throw new InvalidTopicException("\"" + name + "\" is no legal topic name: use 1 to " + MAX_NAME_LENGTH
+            throw new InvalidTopicException("\"" + name + "\" is not a legal topic name: use 1 to " + MAX_NAME_LENGTH
                     + " letters, digits, dots, underscores and hyphens, and not only dots");
         }
         if (spec.partitions() > MAX_PARTITIONS) {
@@ -60,8 +69,55 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
                     + " partitions, but a topic of the embedded log has at most " + MAX_PARTITIONS + ": use fewer");
         }
         RecordLimit.of(spec);
+        TopicSettings.checkNames(name, spec.config().keySet());
+        TopicSettings.parse(spec);
         log.<@Nullable Void>call(
                 "topic " + name + " to be created", EmbeddedLog.REPLY_TIMEOUT, reply -> new CreateTopic(spec, reply));
+    }
+
+    @Override
+    public void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
+        log.<@Nullable Void>call(
+                "topic " + topic + " to be altered",
+                EmbeddedLog.REPLY_TIMEOUT,
+                reply -> new AlterTopic(topic, set, remove, false, reply));
+    }
+
+    @Override
+    public Map<String, String> unconfirmedConfig(String topic) {
+        return log.topics().existing(topic).unconfirmed();
+    }
+
+    @Override
+    public void confirmConfig(String topic) {
+        log.<@Nullable Void>call(
+                "the settings of topic " + topic + " to be confirmed",
+                EmbeddedLog.REPLY_TIMEOUT,
+                reply -> new AlterTopic(topic, Map.of(), Set.of(), true, reply));
+    }
+
+    @Override
+    public boolean canDelete() {
+        return true;
+    }
+
+    @Override
+    public void delete(String topic) {
+        log.<@Nullable Void>call(
+                "topic " + topic + " to be deleted", EmbeddedLog.REPLY_TIMEOUT, reply -> new DeleteTopic(topic, reply));
+    }
+
+    @Override
+    public OptionalLong tombstoneRetentionMs(String topic) {
+        return log.topics().existing(topic).policy().compaction().stream()
+                .mapToLong(CleanupPolicy.Compaction::tombstoneRetentionMs)
+                .findAny();
+    }
+
+    @Override
+    public Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
+        return bounds(
+                partitions, visible -> visible.usage().checkpoint().tombstones().horizon());
     }
 
     @Override
@@ -81,13 +137,13 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
 
     @Override
     public Map<String, Uuid> topicIds(Collection<String> topics) {
-        return Maps.toMap(topics, log.topics()::id);
+        return Maps.toMap(topics, topic -> log.topics().existing(topic).id());
     }
 
     @Override
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
         try (LogReader reader = new CommittedReader(log.topics(), log.storage(), ReaderOptions.DEFAULT, log.clock())) {
-            return TimeSearch.find(reader, timestampMs, startOffsets(partitions), stableOffsets(partitions));
+            return TimeSearch.find(reader, this, partitions, timestampMs);
         }
     }
 
@@ -133,5 +189,15 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
                 "records before " + offsets + " to be deleted",
                 EmbeddedLog.REPLY_TIMEOUT,
                 reply -> new TrimPartitions(byKey, reply));
+    }
+
+    @Override
+    public List<TransactionListing> transactions() {
+        return log.call("the list of transactions", EmbeddedLog.REPLY_TIMEOUT, ListTransactions::new);
+    }
+
+    @Override
+    public void backup(Path target) {
+        log.storage().backup(target);
     }
 }

@@ -81,6 +81,7 @@ final class EmbeddedWriter implements TransactionalWriter {
         transaction = new WriterTransaction(transactionalId, producer);
         committed = false;
         work.reset();
+        buffers.values().removeIf(buffer -> buffer.isStale(log.topics()));
         buffers.values().forEach(PartitionBuffer::reset);
     }
 

@@ -3,6 +3,7 @@ package io.streamwright.log.embedded;
 import io.streamwright.log.embedded.batch.BatchBuilder;
 import io.streamwright.log.embedded.batch.RecordBatch;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
+import io.streamwright.log.embedded.read.PublishedTopics;
 import io.streamwright.log.embedded.storage.PartitionKey;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -29,6 +30,14 @@ final class PartitionBuffer {
         this.key = key;
         this.limit = limit;
         this.fullBytes = Math.min(BATCH_BYTES, limit.maxBytes());
+    }
+
+    /** Returns whether the topic was deleted or recreated, or has another size limit. */
+    boolean isStale(PublishedTopics topics) {
+        return topics.find(partition.topic())
+                .map(topic -> topic.views().get(0).key().topicId() != key.topicId()
+                        || !RecordLimit.of(topic.spec()).equals(limit))
+                .orElse(true);
     }
 
     PartitionKey key() {

@@ -13,6 +13,7 @@ import org.apache.kafka.common.Uuid;
  * A snapshot of the topic ids and offsets of some changelogs.
  *
  * @param timeMs the wall-clock time before the first request
+ * @param tombstoneHorizons empty if the log does not report them
  * @param committed the application's offsets in the changelogs that are source topics; 0 where it has none
  */
 record ChangelogBounds(
@@ -20,6 +21,7 @@ record ChangelogBounds(
         Map<String, Uuid> topicIds,
         Map<TopicPartition, Long> startOffsets,
         Map<TopicPartition, Long> highWatermarks,
+        Map<TopicPartition, Long> tombstoneHorizons,
         Map<TopicPartition, Long> committed) {
 
     /** Asks the log, which may block. Uses only the immutable parts of the replicas, so any thread may call it. */
@@ -36,6 +38,7 @@ record ChangelogBounds(
                         .toList()),
                 topics.startOffsets(partitions),
                 topics.endOffsets(partitions),
+                topics.tombstoneHorizons(partitions),
                 committed);
     }
 

@@ -123,10 +123,12 @@ public final class ChangelogFollower implements AutoCloseable {
     private void position() {
         reader.assign(Set.of());
         if (!verifiers.isEmpty()) {
-            ChangelogBounds bounds = ChangelogBounds.lookUp(log.topics(), groupId, replicas(), clock.nowMs());
-            verifiers.values().forEach(verifier -> verifier.verify(bounds));
-            cursors.forEach((partition, cursor) -> cursor.restart(bounds.endOffset(partition)));
-            reader.assign(cursors.keySet());
+            ChangelogBounds bounds;
+            do {
+                bounds = verifyStores();
+                reader.assign(cursors.keySet());
+                // From here on the log keeps the tombstones, but it may have removed some since the lookup.
+            } while (!log.topics().tombstoneHorizons(cursors.keySet()).equals(bounds.tombstoneHorizons()));
             for (ChangelogCursor cursor : cursors.values()) {
                 reader.seek(cursor.partition(), cursor.position());
                 pauseAtLimit(cursor);
@@ -136,6 +138,13 @@ public final class ChangelogFollower implements AutoCloseable {
         newBounds.restart(monotonicMs());
         newCommittedOffsets.restart(monotonicMs());
         positioned = true;
+    }
+
+    private ChangelogBounds verifyStores() {
+        ChangelogBounds bounds = ChangelogBounds.lookUp(log.topics(), groupId, replicas(), clock.nowMs());
+        verifiers.values().forEach(verifier -> verifier.verify(bounds));
+        cursors.forEach((partition, cursor) -> cursor.restart(bounds.endOffset(partition)));
+        return bounds;
     }
 
     private boolean isFinished() {

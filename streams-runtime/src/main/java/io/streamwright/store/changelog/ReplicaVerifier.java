@@ -6,6 +6,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.store.changelog.Divergence.Kind;
 import io.streamwright.store.committed.Checkpoint;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -19,6 +20,8 @@ import org.slf4j.LoggerFactory;
  * <p>Compaction removes a tombstone no earlier than {@code delete.retention.ms} after it was committed. A store has
  * therefore missed none if it gets from one {@link Checkpoint} to the next within that time, or if nothing was written
  * in between.
+ *
+ * <p>A log that reports its tombstone horizons needs no such estimate: a store must not be behind them.
  *
  * <p>Owner: the follower.
  */
@@ -37,6 +40,8 @@ final class ReplicaVerifier {
     private @Nullable ChangelogBounds goal;
 
     private @Nullable Divergence truncation;
+    /** The horizons at the last verification, which a store that is being rebuilt may be behind. */
+    private Map<TopicPartition, Long> verifiedHorizons = Map.of();
 
     ReplicaVerifier(Replica replica, LogTopics topics, Clock clock) {
         this.replica = replica;
@@ -64,6 +69,7 @@ final class ReplicaVerifier {
             }
         }
         truncation = null;
+        verifiedHorizons = bounds.tombstoneHorizons();
         if (isEmpty()) {
             replica.checkpoint(new Checkpoint(bounds.topicId(topic), bounds.timeMs(), 0));
             phase = Phase.REBUILDING;
@@ -105,6 +111,11 @@ final class ReplicaVerifier {
             return Optional.of(
                     new Divergence(Kind.OUTDATED, where + ", which starts at " + bounds.startOffset(partition)));
         }
+        long horizon = bounds.tombstoneHorizons().getOrDefault(partition, 0L);
+        if (position > 0 && position < horizon && horizon > verifiedHorizons.getOrDefault(partition, 0L)) {
+            return Optional.of(new Divergence(
+                    Kind.OUTDATED, where + ", whose tombstones before offset " + horizon + " were removed"));
+        }
         return Optional.empty();
     }
 
@@ -122,7 +133,7 @@ final class ReplicaVerifier {
 
     private Optional<Divergence> outdated(ChangelogBounds bounds) {
         Checkpoint last = replica.checkpoint().orElse(null);
-        if (last == null || endOffset(bounds) <= last.endOffset()) {
+        if (last == null || !bounds.tombstoneHorizons().isEmpty() || endOffset(bounds) <= last.endOffset()) {
             return Optional.empty();
         }
         long ageMs = Math.abs(clock.nowMs() - last.timeMs()); // a checkpoint far in the future proves nothing either

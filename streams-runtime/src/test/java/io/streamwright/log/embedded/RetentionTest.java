@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Records that were given up are dropped from storage, lazily and never too many. */
+/** Records that were given up are dropped from storage, never too many. */
 final class RetentionTest {
     private static final TopicPartition P0 = new TopicPartition("t", 0);
     private static final int RECORDS = 30_000;
@@ -72,10 +72,7 @@ final class RetentionTest {
     }
 
     @Test
-    void manyRecordsGivenUp_areDroppedWithTheNextTrim_upToTheBatchThatHoldsTheStart() {
-        // given readers that have seen the start before it is the floor of what is kept
-        trimTo(20_000);
-        assertThat(storedBaseOffsets().get(0)).isZero();
+    void firstTrim_dropsTheBatchesBeforeTheOneThatHoldsTheStart() {
         // when
         trimTo(20_001);
         // then
@@ -86,13 +83,12 @@ final class RetentionTest {
     }
 
     @Test
-    void fewRecordsGivenUp_areKeptUntilThereAreMore() {
+    void trimOfFewOrAllRecords_dropsTheirBatches() {
         trimTo(5_000);
-        trimTo(5_001);
-        assertThat(storedBaseOffsets().get(0)).isZero();
-        trimTo(12_000);
-        trimTo(12_001);
         assertThat(storedBaseOffsets().get(0)).isPositive();
+
+        trimTo(Long.MAX_VALUE);
+        assertThat(storedBaseOffsets()).isEmpty();
     }
 
     @Test

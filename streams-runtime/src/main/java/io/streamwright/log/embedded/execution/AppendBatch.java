@@ -7,6 +7,7 @@ import io.streamwright.log.embedded.partition.PartitionState;
 import io.streamwright.log.embedded.protocol.PartitionId;
 import io.streamwright.log.embedded.storage.PartitionKey;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,10 @@ public record AppendBatch(WriterTransaction transaction, PartitionKey key, Recor
 
     private @Nullable KafkaException append(ProtocolExecutor log) {
         PartitionId id = new PartitionId(key.topicId(), key.partition());
-        HostedPartition partition = log.state().partition(id);
+        HostedPartition partition = log.state().find(key);
+        if (partition == null) {
+            return new UnknownTopicOrPartitionException("topic " + key.topic() + " was deleted");
+        }
         PartitionState state = partition.state();
         boolean listed = false;
         if (!state.isOpen(transaction.producer())) {

@@ -3,6 +3,7 @@ package io.streamwright.log.embedded.execution;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.embedded.partition.PartitionSnapshot;
 import io.streamwright.log.embedded.partition.PartitionState;
+import io.streamwright.log.embedded.partition.PartitionUsage;
 import io.streamwright.log.embedded.protocol.PartitionId;
 import io.streamwright.log.embedded.read.PartitionView;
 import io.streamwright.log.embedded.read.PartitionVisibility;
@@ -26,27 +27,26 @@ public record CreateTopic(TopicSpec spec, CompletableFuture<@Nullable Void> repl
 
     @Override
     public void execute(ProtocolExecutor log) {
-        if (log.state().hasTopic(spec.name())) {
-            log.round()
-                    .reply(
-                            this,
-                            () -> reply.completeExceptionally(
-                                    new TopicExistsException("topic " + spec.name() + " exists already")));
+        if (log.state().topic(spec.name()) != null) {
+            log.round().reject(this, new TopicExistsException("topic " + spec.name() + " exists already"));
             return;
         }
-        StoredTopic topic = new StoredTopic(log.state().nextTopicId(), Uuid.randomUuid(), spec);
+        StoredTopic topic = new StoredTopic(log.state().nextTopicId(), Uuid.randomUuid(), spec, true);
+        log.state().put(topic);
+        // A reader of a deleted topic of this name may have committed once more.
+        log.state().groups().forEach(group -> log.change(group, group.decideTopicDeleted(spec.name())));
         List<PartitionView> views = new ArrayList<>();
         for (int number = 0; number < spec.partitions(); number++) {
             PartitionKey key = new PartitionKey(topic.id(), spec.name(), number);
             PartitionView view = new PartitionView(key, PartitionVisibility.EMPTY);
             PartitionState state = new PartitionState(new PartitionId(topic.id(), number), PartitionSnapshot.EMPTY);
-            log.state().add(new HostedPartition(state, view));
+            log.state().add(new HostedPartition(state, view, PartitionUsage.EMPTY));
             views.add(view);
         }
         log.round().write().put(StateTable.TOPICS, spec.name(), topic.encode());
         log.round().requireSync();
         log.round().reply(this, () -> {
-            log.topics().add(spec, topic.uuid(), views);
+            log.topics().add(topic.published(views));
             reply.complete(null);
         });
     }

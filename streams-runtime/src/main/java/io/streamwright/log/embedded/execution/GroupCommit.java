@@ -2,6 +2,7 @@ package io.streamwright.log.embedded.execution;
 
 import io.streamwright.log.embedded.batch.RecordBatch;
 import io.streamwright.log.embedded.execution.FaultPoints.FaultPoint;
+import io.streamwright.log.embedded.partition.CleanerCheckpoint;
 import io.streamwright.log.embedded.partition.PartitionSnapshotCodec;
 import io.streamwright.log.embedded.read.TailCache;
 import io.streamwright.log.embedded.storage.LogStorage;
@@ -11,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
@@ -53,21 +55,36 @@ final class GroupCommit {
     }
 
     /**
-     * Deletes the batches entirely before the published start offset, once enough have accumulated. This round's new
-     * start offset cannot be used: readers may still read below it until it is published.
+     * Deletes the batches entirely before the log start offset, which must be published: readers take a missing batch
+     * above the published offset for damage.
+     *
+     * @param exactBytes their size, if it is known
      */
-    void dropTrimmed(HostedPartition partition) {
-        if (!partition.isDropDue()) {
+    void dropTrimmed(HostedPartition partition, OptionalLong exactBytes) {
+        long startOffset = partition.state().startOffset();
+        CleanerCheckpoint before = partition.usage().checkpoint();
+        if (startOffset == before.droppedOffset()) {
             return;
         }
-        long startOffset = partition.view().visible().startOffset();
-        storage.readBatches(partition.key(), startOffset, first -> {
-            if (first.baseOffset() <= startOffset) {
-                write.dropBatches(partition.key(), 0, first.baseOffset(), 0);
-                partition.droppedBefore(first.baseOffset());
-            }
-            return false;
-        });
+        double share = (double) (startOffset - before.droppedOffset())
+                / (partition.state().endOffset() - before.droppedOffset());
+        long bytes = exactBytes.orElse((long) (share * partition.usage().sizeBytes()));
+        long keptOffset = exactBytes.isPresent() ? startOffset : firstBatchOffset(partition);
+        write.dropBatches(partition.key(), 0, keptOffset, bytes);
+        partition.view().evictBefore(keptOffset);
+        partition.checkpoint(before.dropped(startOffset, bytes, exactBytes.isPresent()));
+        snapshot(partition);
+    }
+
+    private long firstBatchOffset(HostedPartition partition) {
+        long[] offset = {partition.state().startOffset()};
+        if (offset[0] < partition.state().endOffset()) {
+            storage.readBatches(partition.key(), offset[0], first -> {
+                offset[0] = Math.min(offset[0], first.baseOffset());
+                return false;
+            });
+        }
+        return offset[0];
     }
 
     /** Returns the write, to add state records. */
@@ -83,6 +100,11 @@ final class GroupCommit {
     /** Queues a response to be sent after the write. If the write fails, the request is failed instead. */
     void reply(LogRequest request, Runnable reply) {
         replies.add(new PendingReply(request, reply));
+    }
+
+    /** Fails a request after the write, which may hold the reason. */
+    void reject(LogRequest request, KafkaException reason) {
+        reply(request, () -> request.fail(reason));
     }
 
     /** Registers a request that needs no response, so that it is failed if the write fails. */
@@ -130,8 +152,12 @@ final class GroupCommit {
     private void addSnapshot(HostedPartition partition) {
         write.put(
                 StateTable.PARTITIONS,
-                LogRecovery.snapshotKey(partition.key()),
+                partition.key().snapshotKey(),
                 PartitionSnapshotCodec.encode(partition.state().snapshot()));
+        write.put(
+                StateTable.PARTITIONS,
+                partition.key().usageKey(),
+                partition.usage().encode());
         partition.snapshotTaken();
     }
 

@@ -1,7 +1,9 @@
 package io.streamwright.log.embedded.execution;
 
 import io.streamwright.log.embedded.batch.RecordBatch;
+import io.streamwright.log.embedded.partition.CleanerCheckpoint;
 import io.streamwright.log.embedded.partition.PartitionState;
+import io.streamwright.log.embedded.partition.PartitionUsage;
 import io.streamwright.log.embedded.read.PartitionView;
 import io.streamwright.log.embedded.read.PartitionVisibility;
 import io.streamwright.log.embedded.storage.PartitionKey;
@@ -16,19 +18,18 @@ final class HostedPartition {
     private static final int BATCHES_PER_SNAPSHOT = 1000;
 
     private static final long BYTES_PER_SNAPSHOT = 16L << 20;
-    /** The minimum number of trimmed offsets per range deletion, since each deletion slows later reads a little. */
-    private static final long OFFSETS_PER_DROP = 10_000;
 
     private final PartitionState state;
     private final PartitionView view;
     private int batchesSinceSnapshot;
     private long bytesSinceSnapshot;
     private boolean snapshotForced;
-    private long droppedBeforeOffset;
+    private PartitionUsage usage;
 
-    HostedPartition(PartitionState state, PartitionView view) {
+    HostedPartition(PartitionState state, PartitionView view, PartitionUsage usage) {
         this.state = state;
         this.view = view;
+        this.usage = usage;
     }
 
     PartitionState state() {
@@ -45,6 +46,7 @@ final class HostedPartition {
 
     /** Counts a batch that recovery would have to read. */
     void count(RecordBatch batch) {
+        usage = usage.plus(batch.sizeBytes(), batch.isControl() ? 0 : batch.maxTimestamp());
         batchesSinceSnapshot++;
         bytesSinceSnapshot += batch.sizeBytes();
     }
@@ -71,22 +73,17 @@ final class HostedPartition {
         snapshotForced = false;
     }
 
-    /** Returns whether storage still holds enough batches before the published start offset to make dropping them worthwhile. */
-    boolean isDropDue() {
-        return view.visible().startOffset() - droppedBeforeOffset >= OFFSETS_PER_DROP;
+    PartitionUsage usage() {
+        return usage;
     }
 
-    void droppedBefore(long offset) {
-        droppedBeforeOffset = offset;
+    void checkpoint(CleanerCheckpoint next) {
+        usage = usage.with(next);
     }
 
     /** Makes the written batches visible to readers. */
     void publish() {
-        view.publish(visible(state));
-    }
-
-    static PartitionVisibility visible(PartitionState state) {
-        return new PartitionVisibility(
-                state.startOffset(), state.lastStableOffset(), state.endOffset(), state.aborted());
+        view.publish(new PartitionVisibility(
+                state.startOffset(), state.lastStableOffset(), state.endOffset(), state.aborted(), usage));
     }
 }

@@ -148,6 +148,11 @@ public final class LogLoop {
             state = null;
             housekeeping.postpone(nowMs);
             KafkaException failure = failure(cause);
+            for (LogRequest request : requests) {
+                if (request instanceof LeaveGroup leave) { // nobody retries it; recovery completes it
+                    members.remove(leave.memberId());
+                }
+            }
             round.fail(failure);
             requests.subList(answered, requests.size()).forEach(request -> request.fail(failure));
             if (cause instanceof Error fatal) {
@@ -165,10 +170,10 @@ public final class LogLoop {
     private KafkaException failure(Throwable cause) {
         storageFailed = true;
         if (cause instanceof KafkaException known) {
-            LOGGER.warn("a round of the log failed, it goes on from what is stored: {}", known.getMessage());
+            LOGGER.warn("the log failed and recovers from storage: {}", known.getMessage());
             return known;
         }
-        LOGGER.error("a round of the log in {} failed, it goes on from what is stored", storage.location(), cause);
+        LOGGER.error("the log in {} failed and recovers from storage", storage.location(), cause);
         return new KafkaException("the log in " + storage.location() + " failed: " + cause.getMessage(), cause);
     }
 

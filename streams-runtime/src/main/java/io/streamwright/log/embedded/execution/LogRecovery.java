@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.execution;
 
+import com.google.common.primitives.Ints;
 import io.streamwright.log.embedded.batch.RecordBatch;
 import io.streamwright.log.embedded.coordinator.CoordinatorLimits;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecordCodec;
@@ -9,12 +10,14 @@ import io.streamwright.log.embedded.partition.PartitionRecord;
 import io.streamwright.log.embedded.partition.PartitionSnapshot;
 import io.streamwright.log.embedded.partition.PartitionSnapshotCodec;
 import io.streamwright.log.embedded.partition.PartitionState;
+import io.streamwright.log.embedded.partition.PartitionUsage;
 import io.streamwright.log.embedded.protocol.EndMarker;
 import io.streamwright.log.embedded.protocol.PartitionId;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 import io.streamwright.log.embedded.protocol.TransactionKey;
 import io.streamwright.log.embedded.read.PartitionView;
+import io.streamwright.log.embedded.read.PartitionVisibility;
 import io.streamwright.log.embedded.read.PublishedTopics;
 import io.streamwright.log.embedded.storage.LogStorage;
 import io.streamwright.log.embedded.storage.PartitionKey;
@@ -25,6 +28,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -61,7 +66,12 @@ final class LogRecovery {
             state.group(record.groupId()).apply(record);
         });
         storage.forEach(StateTable.PARTITIONS, recovery.snapshots::put);
-        recovery.readTopics().forEach(topic -> recovery.host(topic, state));
+        byte[] nextTopicId = recovery.snapshots.get(DeleteTopic.NEXT_TOPIC_ID);
+        state.reserveTopicIdsBelow(nextTopicId == null ? 0 : Ints.fromByteArray(nextTopicId));
+        List<StoredTopic> stored = recovery.readTopics();
+        Set<Uuid> ids = stored.stream().map(StoredTopic::uuid).collect(Collectors.toSet());
+        topics.all().stream().filter(topic -> !ids.contains(topic.id())).forEach(topics::remove);
+        stored.forEach(topic -> recovery.host(topic, state));
         return state;
     }
 
@@ -72,7 +82,7 @@ final class LogRecovery {
         storage.forEach(StateTable.TOPICS, (name, value) -> {
             StoredTopic topic = StoredTopic.decode(value);
             if (topic.uuid().equals(Uuid.ZERO_UUID)) {
-                topic = new StoredTopic(topic.id(), Uuid.randomUuid(), topic.spec());
+                topic = new StoredTopic(topic.id(), Uuid.randomUuid(), topic.spec(), topic.isConfirmed());
                 upgrades.put(StateTable.TOPICS, name, topic.encode());
             }
             all.add(topic);
@@ -85,12 +95,14 @@ final class LogRecovery {
 
     private void host(StoredTopic topic, LogState state) {
         List<PartitionView> views = new ArrayList<>();
-        for (int number = 0; number < topic.spec().partitions(); number++) {
-            PartitionKey key = new PartitionKey(topic.id(), topic.spec().name(), number);
-            PartitionState recovered = new PartitionState(new PartitionId(topic.id(), number), snapshotOf(key));
-            PartitionView view =
-                    viewOf(key).orElseGet(() -> new PartitionView(key, HostedPartition.visible(recovered)));
-            HostedPartition partition = new HostedPartition(recovered, view);
+        for (PartitionKey key : topic.partitions()) {
+            PartitionSnapshot snapshot = snapshotOf(key);
+            PartitionState recovered = new PartitionState(new PartitionId(topic.id(), key.partition()), snapshot);
+            PartitionView view = viewOf(key).orElseGet(() -> new PartitionView(key, PartitionVisibility.EMPTY));
+            view.setDeleted(false); // the failed write may have been its deletion
+            byte[] usage = snapshots.get(key.usageKey());
+            HostedPartition partition = new HostedPartition(
+                    recovered, view, usage == null ? PartitionUsage.estimate(snapshot) : PartitionUsage.decode(usage));
             storage.readBatches(key, recovered.endOffset(), batch -> {
                 recovered.apply(recordOf(batch));
                 partition.count(batch);
@@ -100,16 +112,13 @@ final class LogRecovery {
             state.add(partition);
             views.add(view);
         }
-        topics.add(topic.spec(), topic.uuid(), views);
+        state.put(topic);
+        topics.add(topic.published(views));
     }
 
     private PartitionSnapshot snapshotOf(PartitionKey key) {
-        byte[] snapshot = snapshots.get(snapshotKey(key));
+        byte[] snapshot = snapshots.get(key.snapshotKey());
         return snapshot == null ? PartitionSnapshot.EMPTY : PartitionSnapshotCodec.decode(snapshot);
-    }
-
-    static String snapshotKey(PartitionKey key) {
-        return key.topicId() + "-" + key.partition();
     }
 
     /** Existing views are reused, because readers and writers hold references to them. */

@@ -5,12 +5,13 @@ import io.streamwright.log.embedded.coordinator.TransactionCoordinator;
 import io.streamwright.log.embedded.group.GroupState;
 import io.streamwright.log.embedded.protocol.GroupId;
 import io.streamwright.log.embedded.protocol.PartitionId;
+import io.streamwright.log.embedded.storage.PartitionKey;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All state machines of the log.
@@ -21,7 +22,7 @@ final class LogState {
     private final TransactionCoordinator coordinator;
     private final Map<PartitionId, HostedPartition> partitions = new HashMap<>();
     private final Map<String, GroupState> groups = new HashMap<>();
-    private final Set<String> topics = new HashSet<>();
+    private final Map<String, StoredTopic> topics = new HashMap<>();
     private int nextTopicId;
 
     LogState(CoordinatorLimits limits) {
@@ -32,7 +33,7 @@ final class LogState {
         return coordinator;
     }
 
-    /** Returns a partition, which must exist: ids come from published views or transaction participants. */
+    /** Returns a partition, which must exist: a deleted one is removed from all transactions. */
     HostedPartition partition(PartitionId id) {
         HostedPartition partition = partitions.get(id);
         if (partition == null) {
@@ -47,12 +48,38 @@ final class LogState {
 
     void add(HostedPartition partition) {
         partitions.put(partition.state().id(), partition);
-        topics.add(partition.key().topic());
-        nextTopicId = Math.max(nextTopicId, partition.state().id().topicId() + 1);
     }
 
-    boolean hasTopic(String name) {
-        return topics.contains(name);
+    /** Adds a topic, or replaces its settings. */
+    void put(StoredTopic topic) {
+        topics.put(topic.spec().name(), topic);
+        reserveTopicIdsBelow(topic.id() + 1);
+    }
+
+    void reserveTopicIdsBelow(int id) {
+        nextTopicId = Math.max(nextTopicId, id);
+    }
+
+    void remove(StoredTopic topic) {
+        topics.remove(topic.spec().name());
+        topic.partitions().forEach(key -> partitions.remove(new PartitionId(key.topicId(), key.partition())));
+    }
+
+    @Nullable
+    StoredTopic topic(String name) {
+        return topics.get(name);
+    }
+
+    /** Returns a partition; null if its topic was deleted. */
+    @Nullable
+    HostedPartition find(PartitionKey key) {
+        return partitions.get(new PartitionId(key.topicId(), key.partition()));
+    }
+
+    List<HostedPartition> partitionsOf(StoredTopic topic) {
+        return topic.partitions().stream()
+                .map(key -> partition(new PartitionId(key.topicId(), key.partition())))
+                .toList();
     }
 
     /** Returns a group's state, creating it on first use. */

@@ -3,8 +3,15 @@ package io.streamwright.log.embedded.execution;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.embedded.protocol.FieldReader;
 import io.streamwright.log.embedded.protocol.FieldWriter;
+import io.streamwright.log.embedded.read.PartitionView;
+import io.streamwright.log.embedded.read.PublishedTopic;
+import io.streamwright.log.embedded.storage.PartitionKey;
+import io.streamwright.log.embedded.topic.CleanupPolicy;
+import io.streamwright.log.embedded.topic.TopicSettings;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -13,14 +20,34 @@ import org.apache.kafka.common.Uuid;
  * @param id identifies the topic within this log
  * @param uuid identifies it among all logs; {@link Uuid#ZERO_UUID} in a record that was stored without one
  * @param spec name, partitions and settings
+ * @param isConfirmed false while it has cleanup settings from a release that ignored them
  */
-record StoredTopic(int id, Uuid uuid, TopicSpec spec) {
+public record StoredTopic(int id, Uuid uuid, TopicSpec spec, boolean isConfirmed) {
     private static final int VERSION = 1;
     private static final int WITHOUT_UUID = 0;
     private static final int WITH_UUID = 1;
+    private static final int CONFIRMED = 2;
 
-    byte[] encode() {
-        FieldWriter out = new FieldWriter(VERSION, WITH_UUID)
+    public StoredTopic {
+        isConfirmed = isConfirmed || TopicSettings.deleting(spec).isEmpty();
+    }
+
+    public CleanupPolicy policy() {
+        return isConfirmed ? CleanupPolicy.of(spec) : CleanupPolicy.KEEP_ALL;
+    }
+
+    public List<PartitionKey> partitions() {
+        return IntStream.range(0, spec.partitions())
+                .mapToObj(number -> new PartitionKey(id, spec.name(), number))
+                .toList();
+    }
+
+    PublishedTopic published(List<PartitionView> views) {
+        return new PublishedTopic(spec, uuid, policy(), isConfirmed ? Map.of() : TopicSettings.deleting(spec), views);
+    }
+
+    public byte[] encode() {
+        FieldWriter out = new FieldWriter(VERSION, isConfirmed ? CONFIRMED : WITH_UUID)
                 .writeInt(id)
                 .writeLong(uuid.getMostSignificantBits())
                 .writeLong(uuid.getLeastSignificantBits())
@@ -32,13 +59,13 @@ record StoredTopic(int id, Uuid uuid, TopicSpec spec) {
         return out.toBytes();
     }
 
-    static StoredTopic decode(byte[] bytes) {
+    public static StoredTopic decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes, "topic record", VERSION);
-        if (in.kind() != WITH_UUID && in.kind() != WITHOUT_UUID) {
+        if (in.kind() > CONFIRMED) {
             throw in.unknownKind();
         }
         int id = in.readInt();
-        Uuid uuid = in.kind() == WITH_UUID ? new Uuid(in.readLong(), in.readLong()) : Uuid.ZERO_UUID;
+        Uuid uuid = in.kind() != WITHOUT_UUID ? new Uuid(in.readLong(), in.readLong()) : Uuid.ZERO_UUID;
         String name = in.readString();
         int partitions = in.readInt();
         Map<String, String> config = new TreeMap<>();
@@ -46,6 +73,6 @@ record StoredTopic(int id, Uuid uuid, TopicSpec spec) {
             config.put(in.readString(), in.readString());
         }
         in.finish();
-        return new StoredTopic(id, uuid, new TopicSpec(name, partitions, config));
+        return new StoredTopic(id, uuid, new TopicSpec(name, partitions, config), in.kind() == CONFIRMED);
     }
 }

@@ -1,8 +1,10 @@
 package io.streamwright.log.embedded.execution;
 
-import io.streamwright.log.embedded.protocol.PartitionId;
 import io.streamwright.log.embedded.storage.PartitionKey;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +23,16 @@ public record TrimPartitions(Map<PartitionKey, Long> offsets, CompletableFuture<
 
     @Override
     public void execute(ProtocolExecutor log) {
+        List<HostedPartition> trimmed = new ArrayList<>();
         offsets.forEach((key, offset) -> {
-            HostedPartition partition = log.state().partition(new PartitionId(key.topicId(), key.partition()));
-            log.change(partition, partition.state().decideTrim(offset), null);
-            log.round().dropTrimmed(partition);
+            HostedPartition partition = log.state().find(key);
+            if (partition != null) {
+                log.change(partition, partition.state().decideTrim(offset), null);
+                trimmed.add(partition);
+            }
         });
+        log.round().flush();
+        trimmed.forEach(partition -> log.round().dropTrimmed(partition, OptionalLong.empty()));
         log.round().reply(this, () -> reply.complete(null));
     }
 

@@ -216,6 +216,11 @@ public final class PartitionState {
         aborted = aborted.from(offset);
     }
 
+    /** Shrinks the aborted index after compaction has removed all aborted records before an offset. No decision depends on it. */
+    public void forgetAbortedBefore(long cleanOffset) {
+        aborted = aborted.from(cleanOffset);
+    }
+
     private void check(boolean holds, PartitionRecord record) {
         if (!holds) {
             throw new IllegalStateException("partition " + id + " at endOffset=" + endOffset + " coordinatorEpoch="

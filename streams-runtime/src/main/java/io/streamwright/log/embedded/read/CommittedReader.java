@@ -53,14 +53,14 @@ public final class CommittedReader implements LogReader {
         Map<TopicPartition, PartitionCursor> next = new LinkedHashMap<>();
         for (TopicPartition partition : partitions) {
             PartitionCursor known = cursors.get(partition);
-            next.put(partition, known == null ? new PartitionCursor(partition, topics.view(partition)) : known);
+            next.put(partition, known == null ? new PartitionCursor(partition, topics.view(partition), signal) : known);
         }
         next.values().stream()
                 .filter(cursor -> !cursors.containsValue(cursor))
-                .forEach(cursor -> cursor.view().addReader(signal));
+                .forEach(cursor -> cursor.view().addReader(cursor));
         cursors.values().stream()
                 .filter(cursor -> !next.containsValue(cursor))
-                .forEach(cursor -> cursor.view().removeReader(signal));
+                .forEach(cursor -> cursor.view().removeReader(cursor));
         cursors = next;
         turn = new ArrayList<>(next.values());
         firstTurn = 0;
@@ -160,7 +160,7 @@ public final class CommittedReader implements LogReader {
 
     @Override
     public void close() {
-        turn.forEach(cursor -> cursor.view().removeReader(signal));
+        turn.forEach(cursor -> cursor.view().removeReader(cursor));
         signal.raise();
     }
 }

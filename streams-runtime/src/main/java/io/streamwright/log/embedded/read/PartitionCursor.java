@@ -12,19 +12,31 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** A reader's position in one partition. Confined to the reader. */
+/** A reader's position in one partition. Confined to the reader, except for {@link #wake} and {@link #isBefore}. */
 final class PartitionCursor {
     private static final long NOWHERE = -1;
 
     private final TopicPartition partition;
     private final PartitionView view;
-    private long position = NOWHERE;
+    private final ReaderSignal signal;
+    // Volatile: the cleaner keeps the tombstones from this position on.
+    private volatile long position = NOWHERE;
     private boolean paused;
 
-    PartitionCursor(TopicPartition partition, PartitionView view) {
+    PartitionCursor(TopicPartition partition, PartitionView view, ReaderSignal signal) {
         this.partition = partition;
         this.view = view;
+        this.signal = signal;
+    }
+
+    void wake() {
+        signal.raise();
+    }
+
+    boolean isBefore(long offset) {
+        return position < offset;
     }
 
     PartitionView view() {
@@ -61,6 +73,9 @@ final class PartitionCursor {
     void fetch(LogStorage storage, FetchBudget budget, List<FetchedRecords> target) {
         if (paused) {
             return;
+        }
+        if (view.isDeleted()) {
+            throw deleted();
         }
         long start = position();
         PartitionVisibility visible = view.visible();
@@ -114,12 +129,20 @@ final class PartitionCursor {
 
     /** Storage may lack a visible offset only if the log's start has passed it since. */
     private KafkaException nothingHeld() {
+        if (view.isDeleted()) {
+            return deleted();
+        }
         PartitionVisibility now = view.visible();
         return now.holds(position)
                 ? new CorruptRecordException("partition " + partition + " holds no batch at offset " + position
                         + " though its records reach from " + now.startOffset() + " to " + now.endOffset()
-                        + "; restore the directory from a copy")
+                        + "; " + RecordBatch.REMEDY_FOR_DAMAGE)
                 : outOfRange(now);
+    }
+
+    private KafkaException deleted() {
+        return new UnknownTopicOrPartitionException(
+                "topic " + partition.topic() + " was deleted while partition " + partition + " was being read");
     }
 
     private void take(RecordBatch batch, PartitionVisibility visible, FetchBudget budget, List<LogRecord> records) {

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionView {
     private final PartitionKey key;
     private final ConcurrentNavigableMap<Long, RecordBatch> tail = new ConcurrentSkipListMap<>();
-    private final List<ReaderSignal> readers = new CopyOnWriteArrayList<>();
+    private final List<PartitionCursor> readers = new CopyOnWriteArrayList<>();
     private volatile PartitionVisibility visible;
+    private volatile boolean deleted;
 
     public PartitionView(PartitionKey key, PartitionVisibility visible) {
         this.key = key;
@@ -39,8 +40,28 @@ public final class PartitionView {
         boolean moved = next.stableOffset() != visible.stableOffset();
         visible = next;
         if (moved) {
-            readers.forEach(ReaderSignal::raise);
+            readers.forEach(PartitionCursor::wake);
         }
+    }
+
+    public boolean isDeleted() {
+        return deleted;
+    }
+
+    /** Set before the batches are deleted, so that readers do not report them as corrupt. Loop only. */
+    public void setDeleted(boolean isDeleted) {
+        deleted = isDeleted;
+        readers.forEach(PartitionCursor::wake);
+    }
+
+    /** Returns whether an assigned reader has yet to reach an offset. */
+    public boolean hasReaderBefore(long offset) {
+        return readers.stream().anyMatch(reader -> reader.isBefore(offset));
+    }
+
+    /** Removes the cached batches that start before an offset. Loop only. */
+    public void evictBefore(long offset) {
+        tail.headMap(offset).clear();
     }
 
     /** Caches a batch for readers near the log end. */
@@ -59,11 +80,11 @@ public final class PartitionView {
         return floor != null && floor.getValue().nextOffset() > offset ? floor.getValue() : null;
     }
 
-    void addReader(ReaderSignal signal) {
-        readers.add(signal);
+    void addReader(PartitionCursor reader) {
+        readers.add(reader);
     }
 
-    void removeReader(ReaderSignal signal) {
-        readers.remove(signal);
+    void removeReader(PartitionCursor reader) {
+        readers.remove(reader);
     }
 }

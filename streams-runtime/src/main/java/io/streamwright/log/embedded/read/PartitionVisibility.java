@@ -2,6 +2,7 @@ package io.streamwright.log.embedded.read;
 
 import io.streamwright.log.embedded.batch.RecordBatch;
 import io.streamwright.log.embedded.partition.AbortedIndex;
+import io.streamwright.log.embedded.partition.PartitionUsage;
 import io.streamwright.log.embedded.protocol.TransactionKey;
 
 /**
@@ -11,10 +12,12 @@ import io.streamwright.log.embedded.protocol.TransactionKey;
  * @param endOffset the offset of the next record or marker
  * @param aborted every aborted transaction with a batch between the start and stable offsets
  */
-public record PartitionVisibility(long startOffset, long stableOffset, long endOffset, AbortedIndex aborted) {
+public record PartitionVisibility(
+        long startOffset, long stableOffset, long endOffset, AbortedIndex aborted, PartitionUsage usage) {
 
     /** The range of a new partition. */
-    public static final PartitionVisibility EMPTY = new PartitionVisibility(0, 0, 0, AbortedIndex.EMPTY);
+    public static final PartitionVisibility EMPTY =
+            new PartitionVisibility(0, 0, 0, AbortedIndex.EMPTY, PartitionUsage.EMPTY);
 
     public PartitionVisibility {
         if (startOffset < 0 || stableOffset < startOffset || endOffset < stableOffset) {
@@ -29,8 +32,10 @@ public record PartitionVisibility(long startOffset, long stableOffset, long endO
     }
 
     /** Returns whether a batch below the stable offset has records for readers: it is neither a marker nor aborted. */
-    boolean shows(RecordBatch batch) {
+    public boolean shows(RecordBatch batch) {
         return !batch.isControl()
-                && (aborted.isEmpty() || !aborted.contains(new TransactionKey(batch.producerId(), batch.epoch())));
+                && (aborted.isEmpty()
+                        || batch.isCompacted()
+                        || !aborted.contains(new TransactionKey(batch.producerId(), batch.epoch())));
     }
 }

@@ -7,13 +7,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * The topics that exist, with a view of each of their partitions.
  *
- * <p>Thread-safe: the log's loop adds whole topics, anybody reads.
+ * <p>Thread-safe: the log's loop adds and removes whole topics, anybody reads.
  */
 public final class PublishedTopics {
     private final String location;
@@ -25,8 +24,22 @@ public final class PublishedTopics {
     }
 
     /** Makes a topic visible. Loop only. */
-    public void add(TopicSpec spec, Uuid id, List<PartitionView> views) {
-        topics.put(spec.name(), new PublishedTopic(spec, id, List.copyOf(views)));
+    public void add(PublishedTopic topic) {
+        topics.put(topic.spec().name(), topic);
+    }
+
+    /** Removes a topic and fails its readers. Loop only. */
+    public void remove(PublishedTopic topic) {
+        topics.remove(topic.spec().name());
+        topic.views().forEach(view -> view.setDeleted(true));
+    }
+
+    public List<PublishedTopic> all() {
+        return List.copyOf(topics.values());
+    }
+
+    public Optional<PublishedTopic> find(String name) {
+        return Optional.ofNullable(topics.get(name));
     }
 
     public Set<String> names() {
@@ -35,7 +48,7 @@ public final class PublishedTopics {
 
     /** Returns the topic's description; empty if there is no such topic. */
     public Optional<TopicSpec> describe(String topic) {
-        return Optional.ofNullable(topics.get(topic)).map(PublishedTopic::spec);
+        return find(topic).map(PublishedTopic::spec);
     }
 
     /**
@@ -45,23 +58,19 @@ public final class PublishedTopics {
      */
     public PartitionView view(TopicPartition partition) {
         PublishedTopic topic = existing(partition.topic());
-        if (partition.partition() < 0 || partition.partition() >= topic.views.size()) {
+        if (partition.partition() < 0 || partition.partition() >= topic.views().size()) {
             throw new UnknownTopicOrPartitionException("no partition " + partition + " in the log in " + location
-                    + ": the topic has " + topic.views.size() + " partitions, numbered from 0");
+                    + ": the topic has " + topic.views().size() + " partitions, numbered from 0");
         }
-        return topic.views.get(partition.partition());
+        return topic.views().get(partition.partition());
     }
 
     /**
-     * Returns the id of a topic.
+     * Returns a topic.
      *
      * @throws UnknownTopicOrPartitionException if it does not exist
      */
-    public Uuid id(String topic) {
-        return existing(topic).id();
-    }
-
-    private PublishedTopic existing(String name) {
+    public PublishedTopic existing(String name) {
         PublishedTopic topic = topics.get(name);
         if (topic == null) {
             throw new UnknownTopicOrPartitionException(
@@ -69,6 +78,4 @@ public final class PublishedTopics {
         }
         return topic;
     }
-
-    private record PublishedTopic(TopicSpec spec, Uuid id, List<PartitionView> views) {}
 }

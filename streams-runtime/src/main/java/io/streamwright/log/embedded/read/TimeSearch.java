@@ -3,12 +3,16 @@ package io.streamwright.log.embedded.read;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 
 /** Finds offsets by timestamp by scanning partitions, since the embedded log has no time index. */
@@ -21,32 +25,39 @@ public final class TimeSearch {
      * Returns each partition's first offset with a timestamp at or after {@code timeMs}, or its end if there is none.
      *
      * @param reader a reader without partitions, which the caller closes
-     * @param starts the offsets to start at
-     * @param ends exclusive end offsets for the same partitions, at most their last stable offsets
+     * @param topics the same log
      */
     public static Map<TopicPartition, Long> find(
-            LogReader reader, long timeMs, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
+            LogReader reader, LogTopics topics, Collection<TopicPartition> partitions, long timeMs) {
+        Map<TopicPartition, Long> starts = topics.startOffsets(partitions);
+        Map<TopicPartition, Long> ends = topics.stableOffsets(partitions);
         Map<TopicPartition, Long> found = new HashMap<>(ends);
         Set<TopicPartition> open = new HashSet<>(starts.keySet());
         open.removeIf(partition -> known(starts, partition) >= known(ends, partition));
         reader.assign(open);
         open.forEach(partition -> reader.seek(partition, known(starts, partition)));
         while (!open.isEmpty()) {
-            for (FetchedRecords fetched : reader.poll(POLL)) {
+            for (FetchedRecords fetched : poll(reader, topics)) {
                 TopicPartition partition = fetched.partition();
                 fetched.records().stream()
                         .filter(record -> record.timestamp() >= timeMs)
                         .mapToLong(LogRecord::offset)
                         .findFirst()
                         .ifPresent(offset -> found.merge(partition, offset, Math::min));
-                if (known(found, partition) < known(ends, partition)
-                        || fetched.nextOffset() >= known(ends, partition)) {
-                    open.remove(partition);
-                }
             }
+            open.removeIf(partition -> reader.position(partition) >= known(found, partition));
             reader.assign(Set.copyOf(open));
         }
         return found;
+    }
+
+    private static List<FetchedRecords> poll(LogReader reader, LogTopics topics) {
+        try {
+            return reader.poll(POLL);
+        } catch (OffsetOutOfRangeException expired) {
+            topics.startOffsets(expired.partitions()).forEach(reader::seek);
+            return List.of();
+        }
     }
 
     private static long known(Map<TopicPartition, Long> offsets, TopicPartition partition) {

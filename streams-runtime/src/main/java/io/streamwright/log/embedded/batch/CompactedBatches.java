@@ -1,0 +1,60 @@
+package io.streamwright.log.embedded.batch;
+
+import io.streamwright.log.LogRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Packs committed records, with their offsets, into compacted batches that cover a range without gaps. Not thread-safe. */
+public final class CompactedBatches {
+    private static final int BATCH_BYTES = 64 << 10;
+
+    private final BatchBuilder builder = new BatchBuilder();
+    private final List<RecordBatch> sealed = new ArrayList<>();
+    private final long periodMs;
+    private long baseOffset;
+    private long appendedAtMs;
+
+    /**
+     * Starts a range.
+     *
+     * @param periodMs only records that were appended in the same period of this length share a batch, because a batch
+     *     expires with its newest record
+     */
+    public CompactedBatches(long startOffset, long periodMs) {
+        this.baseOffset = startOffset;
+        this.periodMs = periodMs;
+    }
+
+    /** Adds the surviving records of the next batch, which may be none. */
+    public void add(RecordBatch source, List<LogRecord> records) {
+        long sourceMs = source.appendedAtMs();
+        if (builder.isEmpty()) {
+            appendedAtMs = sourceMs;
+        }
+        for (LogRecord record : records) {
+            if (builder.sizeBytes() >= BATCH_BYTES || sourceMs / periodMs != appendedAtMs / periodMs) {
+                seal(record.offset());
+                appendedAtMs = sourceMs;
+            }
+            builder.addCompacted(record, baseOffset);
+            appendedAtMs = Math.max(appendedAtMs, sourceMs);
+        }
+    }
+
+    private void seal(long endOffset) {
+        RecordBatch batch = builder.sealCompacted(endOffset - baseOffset);
+        batch.placeAt(baseOffset, appendedAtMs);
+        sealed.add(batch);
+        baseOffset = endOffset;
+    }
+
+    /** Returns the batches up to an offset after the last record, and starts the next range there. */
+    public List<RecordBatch> take(long endOffset) {
+        if (endOffset > baseOffset) {
+            seal(endOffset);
+        }
+        List<RecordBatch> taken = List.copyOf(sealed);
+        sealed.clear();
+        return taken;
+    }
+}

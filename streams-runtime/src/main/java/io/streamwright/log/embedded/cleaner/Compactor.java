@@ -1,0 +1,165 @@
+package io.streamwright.log.embedded.cleaner;
+
+import com.google.common.collect.Iterables;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.embedded.batch.CompactedBatches;
+import io.streamwright.log.embedded.batch.RecordBatch;
+import io.streamwright.log.embedded.execution.CleanPartition;
+import io.streamwright.log.embedded.partition.CleanerCheckpoint.Tombstones;
+import io.streamwright.log.embedded.topic.CleanupPolicy;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes overwritten records, aborted records and markers from one partition. Confined to the cleaner.
+ *
+ * <p>A pass maps the keys of the new, decided records to their latest offsets. It then rewrites the partition from its
+ * start, one chunk per atomic write. Every intermediate state has the latest record of each key, so an interrupted pass
+ * is simply repeated. Records without a key are kept.
+ *
+ * <p>A tombstone is removed only in a later pass than the values that it deletes, so a reader that starts from the
+ * beginning cannot see a value without its tombstone. For readers that resume, the horizon is published first and
+ * their positions are checked second. They take their position first and check the horizon second, so one side always
+ * sees the other.
+ */
+final class Compactor {
+    /** A chunk that loses only markers and headers is rewritten if it shrinks to this share. */
+    private static final double WORTHWHILE_SHARE = 0.9;
+
+    private static final int PASSES_PER_LAG = 4;
+
+    private final CleanupPolicy.Compaction settings;
+    /** The last batch that had to wait, so that an idle partition is not read again. */
+    private @Nullable BatchAge firstDirty;
+
+    private long firstDirtyOffset;
+    private long stoppedByLagAtMs;
+
+    Compactor(CleanupPolicy.Compaction settings) {
+        this.settings = settings;
+    }
+
+    /** Runs a pass if one is due. */
+    void run(CleaningPass pass) {
+        long horizon = advanceHorizon(pass);
+        if (horizon == 0 && !isDue(pass)) {
+            return;
+        }
+        OffsetMap latest = new OffsetMap();
+        long endOffset = pass.dirtyOffset();
+        for (RecordBatch batch : pass.batches(endOffset, pass.visible().stableOffset())) {
+            if (!pass.hasReached(pass.ageOf(batch), settings.minLagMs())) {
+                stoppedByLagAtMs = pass.nowMs();
+                break;
+            }
+            for (LogRecord record : pass.committed(batch)) {
+                byte[] key = record.key();
+                if (key != null) {
+                    latest.put(key, record.offset());
+                }
+            }
+            endOffset = batch.nextOffset();
+            if (pass.isFull(latest)) {
+                break;
+            }
+        }
+        new Rewrite(pass, latest, horizon).upTo(endOffset);
+        firstDirty = null;
+    }
+
+    /** Returns the offset below which this pass removes tombstones; 0 if none are due. */
+    private long advanceHorizon(CleaningPass pass) {
+        Tombstones tombstones = pass.checkpoint().tombstones();
+        long horizon = tombstones.nextHorizon();
+        if (horizon == 0
+                || pass.nowMs() - tombstones.sinceMs() < settings.tombstoneRetentionMs()
+                || pass.hasReaderBefore(horizon)) {
+            return 0;
+        }
+        pass.apply(new CleanPartition.Advance(
+                pass.checkpoint().with(new Tombstones(horizon, horizon, tombstones.sinceMs()))));
+        return pass.hasReaderBefore(horizon) ? 0 : horizon;
+    }
+
+    private boolean isDue(CleaningPass pass) {
+        if (pass.dirtyOffset() >= pass.visible().stableOffset()) {
+            return false;
+        }
+        if (firstDirty == null || firstDirtyOffset != pass.dirtyOffset()) {
+            firstDirty = pass.ageAt(pass.dirtyOffset());
+            firstDirtyOffset = pass.dirtyOffset();
+        }
+        long ageMs = pass.nowMs() - firstDirty.appendedAtMs();
+        long dirtyBytes = pass.sizeBytes() - pass.checkpoint().cleanBytes();
+        // Records within the lag count as dirty, so without a pause each batch that leaves it would start a pass.
+        boolean hasPaused = Math.abs(pass.nowMs() - stoppedByLagAtMs) >= settings.minLagMs() / PASSES_PER_LAG;
+        boolean isWorthwhile = hasPaused
+                && dirtyBytes >= settings.minDirtyRatio() * pass.sizeBytes()
+                && (dirtyBytes >= settings.segmentBytes() || ageMs >= settings.segmentMs());
+        return (isWorthwhile || ageMs >= settings.maxLagMs()) && pass.hasReached(firstDirty, settings.minLagMs());
+    }
+
+    /** The second half of a pass. */
+    private static final class Rewrite {
+        private final CleaningPass pass;
+        private final OffsetMap latest;
+        private final long horizon;
+        private long cleanBytes;
+        /** The offset after the last tombstone that was kept; 0 if there is none. */
+        private long tombstonesEnd;
+
+        Rewrite(CleaningPass pass, OffsetMap latest, long horizon) {
+            this.pass = pass;
+            this.latest = latest;
+            this.horizon = horizon;
+        }
+
+        void upTo(long endOffset) {
+            pass.chunks(pass.startOffset(), endOffset).forEach(this::rewrite);
+            Tombstones tombstones = pass.checkpoint().tombstones();
+            if (tombstones.nextHorizon() <= horizon) {
+                tombstones = new Tombstones(tombstones.horizon(), tombstonesEnd, pass.nowMs());
+            }
+            pass.apply(new CleanPartition.Advance(
+                    pass.checkpoint().compacted(endOffset, cleanBytes).with(tombstones)));
+        }
+
+        private void rewrite(List<RecordBatch> chunk) {
+            CompactedBatches output = new CompactedBatches(
+                    chunk.get(0).baseOffset(), pass.policy().expiryPeriodMs());
+            boolean losesRecords = false;
+            for (RecordBatch batch : chunk) {
+                List<LogRecord> kept = survivors(batch);
+                losesRecords |= !batch.isControl() && kept.size() < batch.count();
+                output.add(batch, kept);
+            }
+            List<RecordBatch> compacted = output.take(Iterables.getLast(chunk).nextOffset());
+            boolean replaces = losesRecords || sizeOf(compacted) < WORTHWHILE_SHARE * sizeOf(chunk);
+            if (replaces) {
+                pass.apply(new CleanPartition.Replace(compacted, sizeOf(chunk)));
+            }
+            cleanBytes += sizeOf(replaces ? compacted : chunk);
+        }
+
+        private List<LogRecord> survivors(RecordBatch batch) {
+            List<LogRecord> kept = new ArrayList<>();
+            for (LogRecord record : pass.committed(batch)) {
+                byte[] key = record.key();
+                boolean isTombstone = key != null && record.value() == null;
+                if ((key != null && latest.get(key) > record.offset()) || (isTombstone && record.offset() < horizon)) {
+                    continue;
+                }
+                kept.add(record);
+                if (isTombstone) {
+                    tombstonesEnd = record.offset() + 1;
+                }
+            }
+            return kept;
+        }
+
+        private static long sizeOf(List<RecordBatch> batches) {
+            return batches.stream().mapToLong(RecordBatch::sizeBytes).sum();
+        }
+    }
+}

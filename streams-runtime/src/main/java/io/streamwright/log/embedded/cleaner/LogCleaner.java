@@ -1,0 +1,162 @@
+package io.streamwright.log.embedded.cleaner;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.streamwright.log.embedded.batch.RecordBatch;
+import io.streamwright.log.embedded.execution.CleanPartition;
+import io.streamwright.log.embedded.execution.LogRequest;
+import io.streamwright.log.embedded.execution.TrimPartitions;
+import io.streamwright.log.embedded.read.PartitionView;
+import io.streamwright.log.embedded.read.PartitionVisibility;
+import io.streamwright.log.embedded.read.PublishedTopic;
+import io.streamwright.log.embedded.read.PublishedTopics;
+import io.streamwright.log.embedded.storage.LogStorage;
+import io.streamwright.log.embedded.topic.CleanupPolicy;
+import io.streamwright.loop.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies each topic's cleanup policy. A partition that fails is retried later, and holds up no other.
+ *
+ * <p>One thread calls {@link #run} or {@link #step}; any thread may call {@link #stop}.
+ */
+public final class LogCleaner {
+    private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final long RECLAIM_INTERVAL_MS = 5_000;
+    private static final long PAUSE_AFTER_FAILURE_MS = 30_000;
+
+    private final LogStorage storage;
+    private final PublishedTopics topics;
+    private final Consumer<LogRequest> loop;
+    private final CleanerLimits limits;
+    private final Clock clock;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final Map<PartitionView, Cleaners> cleaners = new HashMap<>();
+    /** When the parts that are pausing failed, by their description. */
+    private final Map<String, Long> failedAtMs = new HashMap<>();
+
+    private long reclaimedAtMs;
+
+    /** Creates a cleaner that posts its changes to {@code loop}. */
+    public LogCleaner(
+            LogStorage storage, PublishedTopics topics, Consumer<LogRequest> loop, CleanerLimits limits, Clock clock) {
+        this.storage = storage;
+        this.topics = topics;
+        this.loop = loop;
+        this.limits = limits;
+        this.clock = clock;
+    }
+
+    /** Cleans periodically until {@link #stop} is called. */
+    public void run() {
+        for (PublishedTopic topic : topics.all()) {
+            if (!topic.unconfirmed().isEmpty()) {
+                LOG.warn(
+                        "topic {} keeps all records, because an earlier release ignored its settings {}. Put them into effect with `topics confirm`"
+                                + " or LogTopics.confirmConfig, or remove them with `topics alter`",
+                        topic.spec().name(),
+                        topic.unconfirmed());
+            }
+        }
+        while (!Uninterruptibles.awaitUninterruptibly(stopped, INTERVAL)) {
+            step();
+        }
+    }
+
+    /** Does all work that is due. */
+    public void step() {
+        cleaners.keySet().removeIf(PartitionView::isDeleted);
+        failedAtMs.values().removeIf(timeMs -> Math.abs(clock.nowMs() - timeMs) >= PAUSE_AFTER_FAILURE_MS);
+        for (PublishedTopic topic : topics.all()) {
+            for (PartitionView view : topic.views()) {
+                if (hasUndroppedBatches(view) || !topic.policy().equals(CleanupPolicy.KEEP_ALL)) {
+                    attempt("partition " + view.key().topicPartition(), () -> clean(topic, view));
+                }
+            }
+        }
+        attempt("the files", () -> {
+            if (storage.maintain(Math.abs(clock.nowMs() - reclaimedAtMs) < RECLAIM_INTERVAL_MS)) {
+                reclaimedAtMs = clock.nowMs();
+            }
+        });
+    }
+
+    /** A crash, or an earlier release, may have left batches below the log start offset. */
+    private static boolean hasUndroppedBatches(PartitionView view) {
+        PartitionVisibility visible = view.visible();
+        return visible.usage().checkpoint().droppedOffset() < visible.startOffset();
+    }
+
+    private void attempt(String part, Runnable work) {
+        if (isStopped() || failedAtMs.containsKey(part)) {
+            return;
+        }
+        try {
+            work.run();
+        } catch (CancellationException outdated) {
+            LOG.debug("cleaning {} starts over", part, outdated);
+        } catch (RuntimeException | OutOfMemoryError failure) {
+            failedAtMs.put(part, clock.nowMs());
+            if (!isStopped()) { // closing the log fails a running pass
+                LOG.warn(
+                        "cannot clean {} of the log in {}; retrying in {} ms",
+                        part,
+                        storage.location(),
+                        PAUSE_AFTER_FAILURE_MS,
+                        failure);
+            }
+        }
+    }
+
+    private void clean(PublishedTopic topic, PartitionView view) {
+        if (hasUndroppedBatches(view)) {
+            CompletableFuture<@Nullable Void> reply = new CompletableFuture<>();
+            loop.accept(new TrimPartitions(Map.of(view.key(), 0L), reply));
+            reply.join();
+        }
+        CleanupPolicy policy = topic.policy();
+        Cleaners known = cleaners.get(view);
+        if (known == null || !known.policy().equals(policy)) {
+            known = new Cleaners(policy, new Retention(), policy.compaction().map(Compactor::new));
+            cleaners.put(view, known);
+        }
+        CleaningPass pass = new CleaningPass(storage, loop, topic, view, limits, clock);
+        if (!pass.checkpoint().isMeasured()
+                && (policy.retentionBytes() != CleanupPolicy.UNLIMITED
+                        || policy.compaction().isPresent())) {
+            measure(pass);
+        }
+        known.compactor().ifPresent(compactor -> compactor.run(pass));
+        known.retention().run(pass);
+    }
+
+    private static void measure(CleaningPass pass) {
+        long bytes = 0;
+        for (RecordBatch batch : pass.batches(pass.startOffset(), pass.visible().endOffset())) {
+            bytes += batch.sizeBytes();
+        }
+        pass.apply(new CleanPartition.Advance(
+                pass.checkpoint().measured(pass.visible().usage().appendedBytes() - bytes)));
+    }
+
+    /** Starts no further work. A running pass ends when the log closes. */
+    public void stop() {
+        stopped.countDown();
+    }
+
+    private boolean isStopped() {
+        return stopped.getCount() == 0;
+    }
+
+    private record Cleaners(CleanupPolicy policy, Retention retention, Optional<Compactor> compactor) {}
+}

@@ -1,0 +1,88 @@
+package io.streamwright.log.embedded.cleaner;
+
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
+import io.streamwright.loop.HashSeed;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Maps keys to their latest offsets, packed in two arrays. It compares whole keys, so a hash collision cannot delete a
+ * record. Confined to the cleaner.
+ */
+final class OffsetMap {
+    static final long NONE = -1;
+
+    private static final HashFunction HASH = Hashing.farmHashFingerprint64();
+    private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
+
+    /** Offset, key length and key of each entry. No entry starts at 0. */
+    private ByteBuffer entries = ByteBuffer.allocate(1 << 12).position(1);
+    /** Open addressing: a key's hash in the upper half and its entry's position in the lower; 0 if free. */
+    private long[] slots = new long[1 << 8];
+
+    private int count;
+
+    void put(byte[] key, long offset) {
+        int hash = hash(key);
+        int slot = find(key, hash);
+        if (slots[slot] != 0) {
+            entries.putLong((int) slots[slot], offset);
+            return;
+        }
+        if (entries.remaining() < HEADER_BYTES + key.length) {
+            entries = ByteBuffer.allocate(entries.capacity() + entries.capacity() / 2 + HEADER_BYTES + key.length)
+                    .put(entries.flip());
+        }
+        slots[slot] = ((long) hash << Integer.SIZE) | entries.position();
+        entries.putLong(offset).putInt(key.length).put(key);
+        if (++count > slots.length / 4 * 3) {
+            grow();
+        }
+    }
+
+    /** Returns the key's latest offset, or {@link #NONE}. */
+    long get(byte[] key) {
+        long entry = slots[find(key, hash(key))];
+        return entry == 0 ? NONE : entries.getLong((int) entry);
+    }
+
+    long sizeBytes() {
+        return entries.position() + (long) Long.BYTES * slots.length;
+    }
+
+    private static int hash(byte[] key) {
+        return (int) ((HASH.hashBytes(key).asLong() * (HashSeed.VALUE | 1)) >>> Integer.SIZE);
+    }
+
+    private int find(byte[] key, int hash) {
+        int slot = hash & (slots.length - 1);
+        while (slots[slot] != 0 && !(hashIn(slots[slot]) == hash && hasKey((int) slots[slot], key))) {
+            slot = (slot + 1) & (slots.length - 1);
+        }
+        return slot;
+    }
+
+    private static int hashIn(long entry) {
+        return (int) (entry >>> Integer.SIZE);
+    }
+
+    private boolean hasKey(int position, byte[] key) {
+        int start = position + HEADER_BYTES;
+        return Arrays.equals(entries.array(), start, start + entries.getInt(position + Long.BYTES), key, 0, key.length);
+    }
+
+    private void grow() {
+        long[] old = slots;
+        slots = new long[2 * old.length];
+        for (long entry : old) {
+            if (entry != 0) {
+                int slot = hashIn(entry) & (slots.length - 1);
+                while (slots[slot] != 0) {
+                    slot = (slot + 1) & (slots.length - 1);
+                }
+                slots[slot] = entry;
+            }
+        }
+    }
+}

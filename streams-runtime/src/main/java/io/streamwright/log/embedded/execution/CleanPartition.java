@@ -1,0 +1,98 @@
+package io.streamwright.log.embedded.execution;
+
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.embedded.batch.RecordBatch;
+import io.streamwright.log.embedded.partition.CleanerCheckpoint;
+import io.streamwright.log.embedded.protocol.PartitionId;
+import io.streamwright.log.embedded.storage.PartitionKey;
+import io.streamwright.log.embedded.storage.StorageWrite;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.KafkaException;
+
+/**
+ * Applies a step that the cleaner has prepared on its own thread, unless the topic's settings or the partition's old
+ * batches have changed since. It needs no sync: a crash can only undo whole steps, latest first.
+ *
+ * @param topic the settings that the step is based on
+ * @param expected the checkpoint that it is based on
+ * @param reply the new checkpoint; empty if the step was outdated
+ */
+public record CleanPartition(
+        PartitionKey key,
+        TopicSpec topic,
+        CleanerCheckpoint expected,
+        Step step,
+        CompletableFuture<Optional<CleanerCheckpoint>> reply)
+        implements LogRequest {
+
+    /** A change below the last stable offset. */
+    public sealed interface Step {
+        void apply(ProtocolExecutor log, PartitionId id);
+    }
+
+    /** Deletes the batches before a batch boundary, which have the given size. */
+    public record Expire(long startOffset, long sizeBytes) implements Step {
+        @Override
+        public void apply(ProtocolExecutor log, PartitionId id) {
+            HostedPartition partition = log.state().partition(id);
+            log.change(partition, partition.state().decideTrim(startOffset), null);
+            log.round().flush();
+            log.round().dropTrimmed(partition, OptionalLong.of(sizeBytes));
+        }
+    }
+
+    /** Replaces batches of the given size with compacted ones that cover the same offsets. */
+    public record Replace(List<RecordBatch> batches, long replacedBytes) implements Step {
+        @Override
+        public void apply(ProtocolExecutor log, PartitionId id) {
+            HostedPartition partition = log.state().partition(id);
+            long endOffset = batches.get(batches.size() - 1).nextOffset();
+            StorageWrite write = log.round().write();
+            write.dropBatches(partition.key(), batches.get(0).baseOffset(), endOffset, replacedBytes);
+            batches.forEach(batch -> write.append(partition.key(), batch));
+            partition.view().evictBefore(endOffset);
+            partition.checkpoint(partition
+                    .usage()
+                    .checkpoint()
+                    .shrunkBy(replacedBytes
+                            - batches.stream().mapToLong(RecordBatch::sizeBytes).sum()));
+            log.round().snapshot(partition); // recovery cannot replay compacted batches
+        }
+    }
+
+    /** Stores the cleaner's progress. */
+    public record Advance(CleanerCheckpoint checkpoint) implements Step {
+        @Override
+        public void apply(ProtocolExecutor log, PartitionId id) {
+            HostedPartition partition = log.state().partition(id);
+            partition.state().forgetAbortedBefore(checkpoint.cleanOffset());
+            partition.checkpoint(checkpoint);
+            log.round().snapshot(partition);
+        }
+    }
+
+    @Override
+    public void execute(ProtocolExecutor log) {
+        HostedPartition partition = log.state().find(key);
+        StoredTopic stored = log.state().topic(key.topic());
+        if (partition == null
+                || stored == null
+                || !stored.spec().equals(topic)
+                || !partition.usage().checkpoint().equals(expected)
+                || partition.state().startOffset() != expected.droppedOffset()) {
+            log.round().reply(this, () -> reply.complete(Optional.empty()));
+            return;
+        }
+        step.apply(log, partition.state().id());
+        CleanerCheckpoint next = partition.usage().checkpoint();
+        log.round().reply(this, () -> reply.complete(Optional.of(next)));
+    }
+
+    @Override
+    public void fail(KafkaException failure) {
+        reply.completeExceptionally(failure);
+    }
+}

@@ -1,0 +1,56 @@
+package io.streamwright.log.embedded.execution;
+
+import com.google.common.primitives.Ints;
+import io.streamwright.log.embedded.storage.StateTable;
+import io.streamwright.log.embedded.storage.StorageWrite;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes a topic with its records and committed offsets, in one write. Open transactions continue without it.
+ *
+ * @param reply completes when the deletion is durable
+ */
+public record DeleteTopic(String name, CompletableFuture<@Nullable Void> reply) implements LogRequest {
+    /** A key of {@link StateTable#PARTITIONS} that keeps the ids of deleted topics from being reused. */
+    static final String NEXT_TOPIC_ID = "next-topic-id";
+
+    @Override
+    public void execute(ProtocolExecutor log) {
+        StoredTopic topic = log.state().topic(name);
+        if (topic == null) {
+            log.round().reject(this, new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
+            return;
+        }
+        log.round().flush(); // batches and snapshots of this round would outlive the deletion
+        StorageWrite write = log.round().write();
+        for (HostedPartition partition : log.state().partitionsOf(topic)) {
+            log.coordinate(
+                    log.state().coordinator().decideDeleted(partition.state().id(), log.nowMs()));
+            partition.view().setDeleted(true);
+            write.dropBatches(
+                    partition.key(), 0, Long.MAX_VALUE, partition.usage().sizeBytes());
+            write.remove(StateTable.PARTITIONS, partition.key().snapshotKey());
+            write.remove(StateTable.PARTITIONS, partition.key().usageKey());
+        }
+        log.state().groups().forEach(group -> log.change(group, group.decideTopicDeleted(name)));
+        log.state().remove(topic);
+        write.remove(StateTable.TOPICS, name);
+        write.put(
+                StateTable.PARTITIONS,
+                NEXT_TOPIC_ID,
+                Ints.toByteArray(log.state().nextTopicId()));
+        log.round().requireSync();
+        log.round().reply(this, () -> {
+            log.topics().remove(log.topics().existing(name));
+            reply.complete(null);
+        });
+    }
+
+    @Override
+    public void fail(KafkaException failure) {
+        reply.completeExceptionally(failure);
+    }
+}
