@@ -30,11 +30,445 @@ import org.slf4j.LoggerFactory;
 /**
  * The validated configuration of an application. Immutable.
  *
+ * <p>All constants are declared in this class, because Scala does not see inherited static members.
+ *
  * <p>The constructor rejects invalid values and warns about settings without effect, such as misspelled ones. Custom
  * settings are available through {@code ProcessingContext.appConfigs()}.
  */
-public class StreamsConfig extends AbstractConfig
-        implements EngineSettingNames, StoreSettingNames, TimeSettingNames, LogSettingNames, AssignmentSettingNames {
+public class StreamsConfig extends AbstractConfig {
+
+    // ---- processing
+
+    /**
+     * Names the application: the group that it reads as, the prefix of its internal topics, its transactions, its state.
+     *
+     * <p>Text of the characters that a topic's name may have; required.
+     */
+    public static final String APPLICATION_ID_CONFIG = "application.id";
+
+    /** How many workers this instance runs. Number; default 1. */
+    public static final String NUM_STREAM_THREADS_CONFIG = "num.stream.threads";
+
+    /**
+     * How long a task collects work before it commits; must be less than the transaction timeout, which is
+     * {@code producer.transaction.timeout.ms}. With an interval of at most 100, a worker that has caught up commits earlier. An
+     * overloaded worker may commit up to a second later. Milliseconds; default 100.
+     */
+    public static final String COMMIT_INTERVAL_MS_CONFIG = "commit.interval.ms";
+
+    /** The default key serde class. Unset by default. */
+    public static final String DEFAULT_KEY_SERDE_CLASS_CONFIG = "default.key.serde";
+
+    /** The default value serde class. Unset by default. */
+    public static final String DEFAULT_VALUE_SERDE_CLASS_CONFIG = "default.value.serde";
+
+    /** The default timestamp extractor class. Default {@link io.streamwright.processor.FailOnInvalidTimestamp}. */
+    public static final String DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_CONFIG = "default.timestamp.extractor";
+
+    /**
+     * How long a task waits for empty input partitions in order to process by timestamp. With 0 it waits only to fetch
+     * records already in the log; -1 never waits. Milliseconds; default 0.
+     */
+    public static final String MAX_TASK_IDLE_MS_CONFIG = "max.task.idle.ms";
+
+    /** How many records are fetched ahead for each input partition. Records; default 1000. */
+    public static final String BUFFERED_RECORDS_PER_PARTITION_CONFIG = "buffered.records.per.partition";
+
+    /** How long an idle worker waits for input at a time. Milliseconds; default 100. */
+    public static final String POLL_MS_CONFIG = "poll.ms";
+
+    /**
+     * The enabled optimizations: {@link #NO_OPTIMIZATION} (the default), {@link #OPTIMIZE}, or a comma-separated subset
+     * of {@link #REUSE_KTABLE_SOURCE_TOPICS}, {@link #MERGE_REPARTITION_TOPICS} and {@link #SINGLE_STORE_SELF_JOIN}.
+     */
+    public static final String TOPOLOGY_OPTIMIZATION_CONFIG = "topology.optimization";
+
+    /** How long a task may repeat failed calls without progress before it fails. Milliseconds; default 300000. */
+    public static final String TASK_TIMEOUT_MS_CONFIG = "task.timeout.ms";
+
+    /** The processing guarantee. Only the default, {@link #EXACTLY_ONCE_V2}, is supported. */
+    public static final String PROCESSING_GUARANTEE_CONFIG = "processing.guarantee";
+
+    /** Time between two log lines that sum up a worker's work; -1 for none. Milliseconds; default 120000. */
+    public static final String LOG_SUMMARY_INTERVAL_MS_CONFIG = "log.summary.interval.ms";
+
+    /**
+     * Decides about errors of transactions: a class of {@link TransactionErrorHandler}, or an object. Default
+     * {@link io.streamwright.errors.CategoryTransactionErrorHandler}.
+     */
+    public static final String TRANSACTION_ERROR_HANDLER_CONFIG = "transaction.error.handler";
+
+    /**
+     * Says which category an error of a transaction falls into: a class of {@link ErrorClassifier}, or an object. Default
+     * {@link ErrorClassifier#standard()}.
+     */
+    public static final String TRANSACTION_ERROR_CLASSIFIER_CONFIG = "transaction.error.classifier";
+
+    /**
+     * Decides about records that cannot be deserialized: a class of {@link DeserializationExceptionHandler}, or an object. Default
+     * {@link io.streamwright.errors.LogAndFailExceptionHandler}.
+     */
+    public static final String DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG = "deserialization.exception.handler";
+
+    /** Older name of {@link #DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG}, read where that is not set. */
+    public static final String DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG = "default.deserialization.exception.handler";
+
+    /**
+     * Decides what happens when a processor throws: a class of {@link ProcessingExceptionHandler}, or an object. Default
+     * {@link io.streamwright.errors.LogAndFailProcessingExceptionHandler}.
+     */
+    public static final String PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG = "processing.exception.handler";
+
+    /**
+     * Decides about records that cannot be serialized or that the log refuses: a class of {@link ProductionExceptionHandler}, or an
+     * object. Default {@link io.streamwright.errors.DefaultProductionExceptionHandler}.
+     */
+    public static final String PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG = "production.exception.handler";
+
+    /** Older name of {@link #PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG}, read where that is not set. */
+    public static final String DEFAULT_PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG = "default.production.exception.handler";
+
+    /** The dead letter topic of the built-in exception handlers. By default no dead letters are written. */
+    public static final String ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG = "errors.dead.letter.queue.topic.name";
+
+    /**
+     * The {@code host:port} advertised to other instances for queries. Streamwright does not listen on it. Default
+     * empty.
+     */
+    public static final String APPLICATION_SERVER_CONFIG = "application.server";
+
+    /** The default {@link IsolationLevel} of interactive queries. They see only committed data at either level. */
+    public static final String DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG = "default.interactive.query.isolation.level";
+
+    /** Default of {@link #DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG}. */
+    public static final String DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_DEFAULT = "READ_UNCOMMITTED";
+
+    /** The list of metrics reporter classes. Defaults to the JMX reporter. */
+    public static final String METRIC_REPORTER_CLASSES_CONFIG = "metric.reporters";
+
+    /** Which sensors record: INFO, DEBUG or TRACE. Text; default INFO. */
+    public static final String METRICS_RECORDING_LEVEL_CONFIG = "metrics.recording.level";
+
+    /** Over how many samples rates, averages and maxima are taken. Number; default 2. */
+    public static final String METRICS_NUM_SAMPLES_CONFIG = "metrics.num.samples";
+
+    /** How long a sample is. Milliseconds; default 30 000. */
+    public static final String METRICS_SAMPLE_WINDOW_MS_CONFIG = "metrics.sample.window.ms";
+
+    /** Exactly-once processing: each record affects the results once, despite failures. */
+    public static final String EXACTLY_ONCE_V2 = "exactly_once_v2";
+
+    /** Rejected as a value, since exactly-once subsumes it. Exists for source compatibility. */
+    public static final String AT_LEAST_ONCE = "at_least_once";
+
+    /** Disables topology optimizations. */
+    public static final String NO_OPTIMIZATION = "none";
+
+    /** Enables all topology optimizations. */
+    public static final String OPTIMIZE = "all";
+
+    /** Lets a table's source topic serve as its changelog. */
+    public static final String REUSE_KTABLE_SOURCE_TOPICS = "reuse.ktable.source.topics";
+
+    /** Lets several uses of one stream share a repartition topic. */
+    public static final String MERGE_REPARTITION_TOPICS = "merge.repartition.topics";
+
+    /** Lets a stream that is joined with itself use one store. */
+    public static final String SINGLE_STORE_SELF_JOIN = "single.store.self.join";
+
+    /** Value of {@link #MAX_TASK_IDLE_MS_CONFIG} with which a task does not wait. */
+    public static final long MAX_TASK_IDLE_MS_DISABLED = -1;
+
+    /**
+     * Whether {@code build()} refuses internal topics and stores whose names are generated (KIP-1111). Boolean; default
+     * false.
+     */
+    public static final String ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG = "ensure.explicit.internal.resource.naming";
+
+    /**
+     * Stores that may start although the deployment check finds them incompatible with their existing state. Their results may be
+     * incomplete. List of store names; default: none.
+     */
+    public static final String DEPLOYMENT_ACCEPTED_CHANGES_CONFIG = "deployment.accepted.changes";
+
+    /**
+     * The {@link io.streamwright.processor.api.ProcessorWrapper} class applied to every processor supplier (KIP-1112).
+     * Used only for topologies with a {@link TopologyConfig}. Unset by default.
+     */
+    public static final String PROCESSOR_WRAPPER_CLASS_CONFIG = "processor.wrapper.class";
+
+    /** The version of the built-in metrics. Only the default, {@link #METRICS_LATEST}, is supported. */
+    public static final String BUILT_IN_METRICS_VERSION_CONFIG = "built.in.metrics.version";
+
+    /** The names of metrics as they are now. */
+    public static final String METRICS_LATEST = "latest";
+
+    // ---- state stores
+
+    /** Where stores are kept, in a directory for each application. Path; default: see {@link #stateDirectory()}. */
+    public static final String STATE_DIR_CONFIG = "state.dir";
+
+    /**
+     * Heap for the committed state of persistent stores, shared by all tasks in the process; the rest is read from RocksDB. If
+     * applications in one process differ, the smallest positive value applies. Bytes; default a quarter of the maximum heap.
+     */
+    public static final String STATE_MEMORY_MAX_BYTES_CONFIG = "state.memory.max.bytes";
+
+    /**
+     * With 0, tables forward every update. With any other value they forward one update per key and transaction. Memory is set by
+     * {@link #STATE_MEMORY_MAX_BYTES_CONFIG}. Bytes; default 10 MiB.
+     */
+    public static final String STATESTORE_CACHE_MAX_BYTES_CONFIG = "statestore.cache.max.bytes";
+
+    /**
+     * Uncommitted state of all workers at which a task commits early; -1 sets no bound. Bytes; default 64 MiB, or a tenth of the
+     * maximum heap if that is less.
+     */
+    public static final String STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG = "statestore.uncommitted.max.bytes";
+
+    /**
+     * Whether the OS group gets write as well as read access to the state directory. Other users get neither. Default
+     * false.
+     */
+    public static final String ALLOW_OS_GROUP_WRITE_ACCESS_CONFIG = "allow.os.group.write.access";
+
+    /**
+     * How long a migrated task's state is kept, so that it restores quickly if it returns. Milliseconds; default
+     * 600000.
+     */
+    public static final String STATE_CLEANUP_DELAY_MS_CONFIG = "state.cleanup.delay.ms";
+
+    /**
+     * The idle age at which a task's state is deleted at startup (KIP-1259). Useful if an application may be stopped
+     * for longer than its changelogs retain tombstones ({@code delete.retention.ms}). Milliseconds; default -1,
+     * disabled.
+     */
+    public static final String STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG = "state.cleanup.dir.max.age.ms";
+
+    /** Value of {@link #STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG} with which no state is too old. */
+    public static final long STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED = -1;
+
+    /**
+     * Extra retention for window and session changelogs, to allow for clock drift. Applied when the changelog is
+     * created. Milliseconds; default one day.
+     */
+    public static final String WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG = "windowstore.changelog.additional.retention.ms";
+
+    /** Whether stores take part in the transactions of their tasks; here they always do. Boolean; default true. */
+    public static final String TRANSACTIONAL_STATE_STORES_CONFIG = "enable.transactional.statestores";
+
+    /**
+     * Changes the settings that RocksDB has for each store: a class of {@link io.streamwright.state.RocksDBConfigSetter}. Class; default:
+     * none.
+     */
+    public static final String ROCKSDB_CONFIG_SETTER_CLASS_CONFIG = "rocksdb.config.setter";
+
+    /** The default {@link io.streamwright.state.DslStoreSuppliers} class (KIP-954). Defaults to persistent stores. */
+    public static final String DSL_STORE_SUPPLIERS_CLASS_CONFIG = "dsl.store.suppliers.class";
+
+    /**
+     * The format of DSL stores without an explicit supplier (KIP-1285): {@link #DSL_STORE_FORMAT_DEFAULT} (the default)
+     * or {@link #DSL_STORE_FORMAT_HEADERS}, ignoring case.
+     */
+    public static final String DSL_STORE_FORMAT_CONFIG = "dsl.store.format";
+
+    /** Value of {@link #DSL_STORE_FORMAT_CONFIG}: rows without headers. */
+    public static final String DSL_STORE_FORMAT_DEFAULT = "DEFAULT";
+
+    /**
+     * Value of {@link #DSL_STORE_FORMAT_CONFIG}: with headers. Rows of tables have those that their serializers add; records that wait to
+     * be joined have their own.
+     */
+    public static final String DSL_STORE_FORMAT_HEADERS = "HEADERS";
+
+    // ---- event time
+
+    /** Whether time behind a repartition follows the slowest upstream task. Default true; false behaves as Kafka Streams. */
+    public static final String WATERMARKS_ENABLED_CONFIG = "watermarks.enabled";
+
+    /** How long an upstream task without unread input or output holds time back. Milliseconds; default 1,000. */
+    public static final String WATERMARK_IDLE_MS_CONFIG = "watermark.idle.ms";
+
+    /**
+     * After how long the time of a caught-up source partition without new records advances at the pace of the wall clock.
+     * Milliseconds; default -1, never.
+     */
+    public static final String SOURCE_IDLE_ADVANCE_MS_CONFIG = "source.idle.advance.ms";
+
+    /**
+     * How far a timestamp may be ahead of the wall clock before its record goes to the processing exception handler.
+     * Milliseconds; default -1, no limit.
+     */
+    public static final String MAX_TIMESTAMP_AHEAD_MS_CONFIG = "max.timestamp.ahead.ms";
+
+    /** The topic to which late records are written, in the transaction that drops them. Default: none. */
+    public static final String LATE_RECORDS_TOPIC_CONFIG = "late.records.topic";
+
+    // ---- the log and its clients
+
+    /**
+     * Where the log is: {@code embedded:PATH} for a directory of this machine, {@code memory:NAME} for a log that ends with the
+     * process, or a list of {@code host:port} for the brokers of Apache Kafka.
+     *
+     * <p>Text or list; required.
+     */
+    public static final String BOOTSTRAP_SERVERS_CONFIG = "bootstrap.servers";
+
+    /** The prefix of thread and metric names. Defaults to the application id. */
+    public static final String CLIENT_ID_CONFIG = "client.id";
+
+    /** Replicas of internal topics; -1 takes the log's default. Number; default -1. */
+    public static final String REPLICATION_FACTOR_CONFIG = "replication.factor";
+
+    /** How long to wait before a failed call is repeated. Milliseconds; default 100. */
+    public static final String RETRY_BACKOFF_MS_CONFIG = "retry.backoff.ms";
+
+    /** How long to wait for the response to a request. Milliseconds; default 40000. */
+    public static final String REQUEST_TIMEOUT_MS_CONFIG = "request.timeout.ms";
+
+    /**
+     * When a commit to the embedded log counts as durable: {@link #EMBEDDED_FLUSH_SYNC} or {@link #EMBEDDED_FLUSH_OS}. Text; default
+     * sync.
+     */
+    public static final String EMBEDDED_FLUSH_CONFIG = "embedded.flush";
+
+    /** Whether the embedded log creates missing topics that the topology uses. Default true. */
+    public static final String EMBEDDED_AUTO_CREATE_TOPICS_CONFIG = "embedded.auto.create.topics";
+
+    /** The partition count of automatically created topics. Default 1. */
+    public static final String EMBEDDED_DEFAULT_PARTITIONS_CONFIG = "embedded.default.partitions";
+
+    /** A commit is on the disk before it is acknowledged. */
+    public static final String EMBEDDED_FLUSH_SYNC = "sync";
+
+    /** A commit is with the operating system before it is acknowledged: it outlives the process, not a loss of power. */
+    public static final String EMBEDDED_FLUSH_OS = "os";
+
+    /** How often the records of repartition topics that nobody needs any more are deleted. Milliseconds; default 30000. */
+    public static final String REPARTITION_PURGE_INTERVAL_MS_CONFIG = "repartition.purge.interval.ms";
+
+    /** The security protocol of broker connections. Ignored by the embedded log. Default PLAINTEXT. */
+    public static final String SECURITY_PROTOCOL_CONFIG = "security.protocol";
+
+    /** The idle time after which a connection is closed. Ignored by the embedded log. Milliseconds; default 540000. */
+    public static final String CONNECTIONS_MAX_IDLE_MS_CONFIG = "connections.max.idle.ms";
+
+    /** The maximum time between metadata refreshes. Ignored by the embedded log. Milliseconds; default 300000. */
+    public static final String METADATA_MAX_AGE_CONFIG = "metadata.max.age.ms";
+
+    /** The initial backoff before reconnecting to a broker. Ignored by the embedded log. Milliseconds; default 50. */
+    public static final String RECONNECT_BACKOFF_MS_CONFIG = "reconnect.backoff.ms";
+
+    /** The maximum backoff before reconnecting to a broker. Ignored by the embedded log. Milliseconds; default 1000. */
+    public static final String RECONNECT_BACKOFF_MAX_MS_CONFIG = "reconnect.backoff.max.ms";
+
+    /** The socket receive buffer size; -1 for the OS default. Ignored by the embedded log. Bytes; default 32768. */
+    public static final String RECEIVE_BUFFER_CONFIG = "receive.buffer.bytes";
+
+    /** The socket send buffer size; -1 for the OS default. Ignored by the embedded log. Bytes; default 131072. */
+    public static final String SEND_BUFFER_CONFIG = "send.buffer.bytes";
+
+    /**
+     * Whether clients push metrics to brokers that request them (KIP-1076). Ignored by the embedded log. Default true.
+     */
+    public static final String ENABLE_METRICS_PUSH_CONFIG = "enable.metrics.push";
+
+    /** Whether to push the topology description to brokers (KIP-1331). Accepted but has no effect. Default true. */
+    public static final String TOPOLOGY_DESCRIPTION_PUSH_ENABLED_CONFIG = "topology.description.push.enabled";
+
+    /** Passes a setting to all consumers. */
+    public static final String CONSUMER_PREFIX = "consumer.";
+
+    /** The prefix of input consumer settings; overrides {@link #CONSUMER_PREFIX}. */
+    public static final String MAIN_CONSUMER_PREFIX = "main.consumer.";
+
+    /** The prefix of restore consumer settings; overrides {@link #CONSUMER_PREFIX}. */
+    public static final String RESTORE_CONSUMER_PREFIX = "restore.consumer.";
+
+    /** The prefix of global consumer settings; overrides {@link #CONSUMER_PREFIX}. */
+    public static final String GLOBAL_CONSUMER_PREFIX = "global.consumer.";
+
+    /** Passes a setting to producers. */
+    public static final String PRODUCER_PREFIX = "producer.";
+
+    /** Passes a setting to admin clients. */
+    public static final String ADMIN_CLIENT_PREFIX = "admin.";
+
+    /** Passes a setting to the internal topics that the application creates. */
+    public static final String TOPIC_PREFIX = "topic.";
+
+    /** Starts the name of a tag of this instance (KIP-708). */
+    public static final String CLIENT_TAG_PREFIX = "client.tag.";
+
+    // ---- task assignment
+
+    /** The {@link GroupProtocol} (KIP-1071). Accepted but has no effect. Default classic. */
+    public static final String GROUP_PROTOCOL_CONFIG = "group.protocol";
+
+    /** Default of {@link #GROUP_PROTOCOL_CONFIG}. */
+    public static final String DEFAULT_GROUP_PROTOCOL = "classic";
+
+    /**
+     * The class name of the {@link io.streamwright.processor.assignment.TaskAssignor} (KIP-924), also used for the
+     * embedded log's single instance. Default {@link
+     * io.streamwright.processor.assignment.assignors.HighAvailabilityTaskAssignor}.
+     */
+    public static final String TASK_ASSIGNOR_CLASS_CONFIG = "task.assignor.class";
+
+    /**
+     * The number of standby replicas, which can take over a task without a full restore (KIP-441). Ignored by the
+     * embedded log. Default 0.
+     */
+    public static final String NUM_STANDBY_REPLICAS_CONFIG = "num.standby.replicas";
+
+    /** The maximum number of concurrent warm-up replicas across all instances (KIP-441). Default 2. */
+    public static final String MAX_WARMUP_REPLICAS_CONFIG = "max.warmup.replicas";
+
+    /** The maximum lag at which a replica may take over the active task (KIP-441). Records; default 10000. */
+    public static final String ACCEPTABLE_RECOVERY_LAG_CONFIG = "acceptable.recovery.lag";
+
+    /**
+     * The time until the next rebalance while tasks wait to move (KIP-441). A warm-up replica that catches up triggers
+     * it sooner. Milliseconds; default 600000.
+     */
+    public static final String PROBING_REBALANCE_INTERVAL_MS_CONFIG = "probing.rebalance.interval.ms";
+
+    /**
+     * The client tag keys across whose values standbys are spread (KIP-708); see {@link
+     * #CLIENT_TAG_PREFIX}. Default empty.
+     */
+    public static final String RACK_AWARE_ASSIGNMENT_TAGS_CONFIG = "rack.aware.assignment.tags";
+
+    /**
+     * How racks count when tasks are assigned (KIP-925): {@link #RACK_AWARE_ASSIGNMENT_STRATEGY_NONE}, {@link
+     * #RACK_AWARE_ASSIGNMENT_STRATEGY_MIN_TRAFFIC} or {@link #RACK_AWARE_ASSIGNMENT_STRATEGY_BALANCE_SUBTOPOLOGY}.
+     * An instance's rack is {@code client.rack}. Text; default none.
+     */
+    public static final String RACK_AWARE_ASSIGNMENT_STRATEGY_CONFIG = "rack.aware.assignment.strategy";
+
+    /** What traffic between racks costs (KIP-925). Number; default: the assignor's. */
+    public static final String RACK_AWARE_ASSIGNMENT_TRAFFIC_COST_CONFIG = "rack.aware.assignment.traffic_cost";
+
+    /** What it costs to move a task (KIP-925). Number; default: the assignor's. */
+    public static final String RACK_AWARE_ASSIGNMENT_NON_OVERLAP_COST_CONFIG = "rack.aware.assignment.non_overlap_cost";
+
+    /** Disables rack-aware assignment. */
+    public static final String RACK_AWARE_ASSIGNMENT_STRATEGY_NONE = "none";
+
+    /** Minimizes cross-rack traffic. */
+    public static final String RACK_AWARE_ASSIGNMENT_STRATEGY_MIN_TRAFFIC = "min_traffic";
+
+    /** Minimizes cross-rack traffic while balancing the tasks of each sub-topology. */
+    public static final String RACK_AWARE_ASSIGNMENT_STRATEGY_BALANCE_SUBTOPOLOGY = "balance_subtopology";
+
+    /** How many tags {@link #RACK_AWARE_ASSIGNMENT_TAGS_CONFIG} may name. */
+    public static final int MAX_RACK_AWARE_ASSIGNMENT_TAG_LIST_SIZE = 5;
+
+    /** How many characters the key of a tag may have. */
+    public static final int MAX_RACK_AWARE_ASSIGNMENT_TAG_KEY_LENGTH = 20;
+
+    /** How many characters the value of a tag may have. */
+    public static final int MAX_RACK_AWARE_ASSIGNMENT_TAG_VALUE_LENGTH = 30;
 
     private static final Logger log = LoggerFactory.getLogger(StreamsConfig.class);
     private static final ConfigDef DEFINITION = StreamsConfigDef.definition();
