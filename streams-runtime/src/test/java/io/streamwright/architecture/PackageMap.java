@@ -29,6 +29,7 @@ final class PackageMap {
             errors        : PUBLIC
             topology      : PUBLIC
             placement     : PUBLIC
+            json          :
             dsl           : PUBLIC topology
 
             loop          :

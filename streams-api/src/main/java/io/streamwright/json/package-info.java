@@ -1,0 +1,9 @@
+/**
+ * Public API: a JSON serde. Needs {@code com.fasterxml.jackson.core:jackson-databind}, an optional dependency.
+ *
+ * <p>Thread-safe. Uses no other package of this library.
+ */
+@NullMarked
+package io.streamwright.json;
+
+import org.jspecify.annotations.NullMarked;
