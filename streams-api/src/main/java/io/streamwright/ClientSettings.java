@@ -14,7 +14,26 @@ record ClientSettings(Map<String, Object> settings) {
     /** Lower than the producer default, because a dead task's open transaction blocks read-committed consumers. */
     private static final int TRANSACTION_TIMEOUT_MS_DEFAULT = 10_000;
 
-    int transactionTimeoutMs() {
+    /** Keeps a derived timeout well below the brokers' default limit of 15 minutes. */
+    private static final long MAX_INTERVAL_WITHOUT_TIMEOUT_MS = 60_000;
+
+    /** Returns whether the guarantee is set explicitly. Otherwise Kafka Streams would run these settings at-least-once. */
+    static boolean requestExactlyOnce(Map<String, ?> settings) {
+        return StreamsConfig.EXACTLY_ONCE_V2.equals(settings.get(StreamsConfig.PROCESSING_GUARANTEE_CONFIG));
+    }
+
+    /** Derives a missing transaction timeout from the commit interval, unless Kafka Streams rejects that interval too. */
+    CommitLimits commitLimits(long intervalMs, long uncommittedMaxBytes) {
+        boolean hasTimeout = settings.containsKey(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG)
+                || settings.containsKey(StreamsConfig.PRODUCER_PREFIX + ProducerConfig.TRANSACTION_TIMEOUT_CONFIG);
+        if (hasTimeout || (requestExactlyOnce(settings) && intervalMs > TRANSACTION_TIMEOUT_MS_DEFAULT)) {
+            return new CommitLimits(intervalMs, transactionTimeoutMs(), uncommittedMaxBytes);
+        }
+        long cappedMs = Math.min(intervalMs, MAX_INTERVAL_WITHOUT_TIMEOUT_MS);
+        return new CommitLimits(cappedMs, Math.max(TRANSACTION_TIMEOUT_MS_DEFAULT, 2 * cappedMs), uncommittedMaxBytes);
+    }
+
+    private int transactionTimeoutMs() {
         return first(
                 ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
                 "a whole number from 1, in milliseconds",

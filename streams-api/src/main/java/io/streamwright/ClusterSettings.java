@@ -10,149 +10,149 @@ import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import io.streamwright.Setting.Presence;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.config.ConfigException;
 
 /** Defines the broker connection and task assignment settings. */
 final class ClusterSettings {
     private ClusterSettings() {}
 
     private static final Rule TAGS =
-            new Rule("up to " + StreamsConfig.MAX_RACK_AWARE_ASSIGNMENT_TAG_LIST_SIZE + " keys of tags", value -> {
+            new Rule("up to " + StreamsConfig.MAX_RACK_AWARE_ASSIGNMENT_TAG_LIST_SIZE + " tag keys", value -> {
                 int keys = ((List<?>) value).size();
                 return keys > StreamsConfig.MAX_RACK_AWARE_ASSIGNMENT_TAG_LIST_SIZE ? "has " + keys + " keys" : null;
             });
 
-    private static final List<Setting> OF_BROKERS = List.of(
+    static final List<Setting> CONNECTIONS = List.of(
             new Setting(
                     StreamsConfig.SECURITY_PROTOCOL_CONFIG,
                     STRING,
                     Presence.defaultsTo(CommonClientConfigs.DEFAULT_SECURITY_PROTOCOL),
                     MEDIUM,
                     Rule.oneOfAnyCase("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"),
-                    "How an instance talks to brokers."),
+                    "The protocol of broker connections."),
             Setting.ms(
                     StreamsConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG,
                     540_000,
                     0,
                     LOW,
-                    "When connections that are not used are closed."),
+                    "The idle time after which a connection is closed."),
             Setting.ms(
                     StreamsConfig.METADATA_MAX_AGE_CONFIG,
                     300_000,
                     0,
                     LOW,
-                    "When what is known about brokers and topics is read anew, at the latest."),
+                    "The longest time between metadata refreshes, which detect new partitions and topics."),
             new Setting(
                     CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG,
                     STRING,
                     Presence.defaultsTo("rebootstrap"),
                     LOW,
                     Rule.oneOfAnyCase("rebootstrap", "none"),
-                    "What to do if no broker that is known answers: ask those of the configuration, or fail."),
+                    "Whether clients return to the bootstrap servers when no known broker is reachable."),
             Setting.ms(
                     CommonClientConfigs.METADATA_RECOVERY_REBOOTSTRAP_TRIGGER_MS_CONFIG,
                     300_000,
                     0,
                     LOW,
-                    "How long no broker answers before those of the configuration are asked."),
+                    "How long clients go without metadata before they return to the bootstrap servers."),
             Setting.flag(
                     CommonClientConfigs.METADATA_CLUSTER_CHECK_ENABLE_CONFIG,
                     true,
                     LOW,
-                    "Whether brokers may find connections that were meant for another cluster."),
+                    "Whether brokers check that a connection has reached the intended cluster."),
             Setting.ms(
                     StreamsConfig.RECONNECT_BACKOFF_MS_CONFIG,
                     50,
                     0,
                     LOW,
-                    "How long to wait before a broker is called again."),
+                    "The initial backoff before reconnecting to a broker."),
             Setting.ms(
                     StreamsConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG,
                     1000,
                     0,
                     LOW,
-                    "How long at most to wait before a broker is called again."),
+                    "The maximum backoff before reconnecting to a broker."),
             new Setting(
                     StreamsConfig.RECEIVE_BUFFER_CONFIG,
                     INT,
                     Presence.defaultsTo(32_768),
                     LOW,
                     Rule.atLeast(-1, "bytes"),
-                    "Buffer with which sockets receive; -1: the operating system's."),
+                    "The socket receive buffer size. -1 leaves it to the operating system, as consumers do "
+                            + "unless this is set."),
             new Setting(
                     StreamsConfig.SEND_BUFFER_CONFIG,
                     INT,
                     Presence.defaultsTo(131_072),
                     LOW,
                     Rule.atLeast(-1, "bytes"),
-                    "Buffer with which sockets send; -1: the operating system's."),
+                    "The socket send buffer size. -1 leaves it to the operating system, as producers do "
+                            + "unless this is set."),
             Setting.flag(
                     StreamsConfig.ENABLE_METRICS_PUSH_CONFIG,
                     true,
                     LOW,
-                    "Whether clients tell brokers their metrics where they are asked for them."),
-            Setting.flag(
-                    StreamsConfig.TOPOLOGY_DESCRIPTION_PUSH_ENABLED_CONFIG,
-                    true,
-                    MEDIUM,
-                    "Whether brokers are told what the program is made of where they ask for it."),
+                    "Whether clients push their metrics to brokers that request them."),
+            Setting.flag(StreamsConfig.TOPOLOGY_DESCRIPTION_PUSH_ENABLED_CONFIG, true, MEDIUM, "Has no effect."),
             Setting.ms(
                     StreamsConfig.REPARTITION_PURGE_INTERVAL_MS_CONFIG,
                     30_000,
                     0,
                     LOW,
-                    "How often records of repartition topics that nobody needs are deleted."));
+                    "How often consumed records are deleted from repartition topics."));
 
-    private static final List<Setting> OF_SHARING = List.of(
+    static final List<Setting> ASSIGNMENT = List.of(
             new Setting(
                     StreamsConfig.GROUP_PROTOCOL_CONFIG,
                     STRING,
                     Presence.defaultsTo(StreamsConfig.DEFAULT_GROUP_PROTOCOL),
                     MEDIUM,
                     Rule.oneOfAnyCase(GroupProtocol.CLASSIC.name, GroupProtocol.STREAMS.name),
-                    "How the instances of an application share its tasks."),
+                    "Has no effect: the classic protocol is always used."),
             new Setting(
                     StreamsConfig.TASK_ASSIGNOR_CLASS_CONFIG,
                     STRING,
                     Presence.optional("Leave it out for the default of the assignor."),
                     MEDIUM,
                     Rule.any("the name of a class"),
-                    "Says which instance has which task."),
+                    "The task assignor. If unset, HighAvailabilityTaskAssignor is used."),
             new Setting(
                     StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG,
                     INT,
                     Presence.defaultsTo(0),
                     HIGH,
-                    Rule.atLeast(0, "copies"),
-                    "How many copies of a store other instances keep."),
+                    Rule.atLeast(0, ""),
+                    "The number of standby replicas of each stateful task."),
             new Setting(
                     StreamsConfig.MAX_WARMUP_REPLICAS_CONFIG,
                     INT,
                     Presence.defaultsTo(2),
                     MEDIUM,
-                    Rule.atLeast(1, "copies"),
-                    "How many stores may be copied at a time to where their task is to move."),
+                    Rule.atLeast(1, ""),
+                    "The maximum number of warm-up replicas across all instances."),
             new Setting(
                     StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG,
                     LONG,
                     Presence.defaultsTo(10_000L),
                     MEDIUM,
                     Rule.atLeast(0, "records"),
-                    "How far a copy may lie behind for its instance to take the task over."),
+                    "The maximum lag at which a replica may take over the active task."),
             Setting.ms(
                     StreamsConfig.PROBING_REBALANCE_INTERVAL_MS_CONFIG,
                     600_000,
                     60_000,
                     LOW,
-                    "How often it is looked whether copies have caught up."),
+                    "The longest time between rebalances while warm-up replicas catch up."),
             new Setting(
                     StreamsConfig.RACK_AWARE_ASSIGNMENT_TAGS_CONFIG,
                     LIST,
                     Presence.defaultsTo(List.of()),
                     LOW,
                     TAGS,
-                    "Keys of the tags over whose values copies are spread."),
+                    "The client tags across whose values standbys are spread. Each must be set on every "
+                            + "instance."),
             new Setting(
                     StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_CONFIG,
                     STRING,
@@ -162,22 +162,46 @@ final class ClusterSettings {
                             StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_NONE,
                             StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_MIN_TRAFFIC,
                             StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_BALANCE_SUBTOPOLOGY),
-                    "How racks count when tasks are assigned."),
+                    "With min_traffic, tasks are placed to minimize cross-rack reads. With "
+                            + "balance_subtopology, each sub-topology is also spread evenly."),
             new Setting(
                     StreamsConfig.RACK_AWARE_ASSIGNMENT_TRAFFIC_COST_CONFIG,
                     INT,
                     Presence.optional("Leave it out for the default of the assignor."),
                     LOW,
                     Rule.any("a whole number"),
-                    "What traffic between racks costs."),
+                    "The cost of reading a partition across racks. If unset, 10, or 1 for the sticky " + "assignor."),
             new Setting(
                     StreamsConfig.RACK_AWARE_ASSIGNMENT_NON_OVERLAP_COST_CONFIG,
                     INT,
                     Presence.optional("Leave it out for the default of the assignor."),
                     LOW,
                     Rule.any("a whole number"),
-                    "What it costs to move a task."));
+                    "The cost of moving a task to save traffic. If unset, 1, or 10 for the sticky assignor."));
 
-    static final List<Setting> SETTINGS =
-            Stream.of(OF_BROKERS, OF_SHARING).flatMap(List::stream).toList();
+    /** Checks the client tags against their limits and against the keys that the assignment uses (KIP-708). */
+    static void checkTags(Map<String, Object> tags, List<String> assignmentKeys) {
+        if (tags.size() > StreamsConfig.MAX_RACK_AWARE_ASSIGNMENT_TAG_LIST_SIZE) {
+            throw new ConfigException("there are " + tags.size() + " client.tag.* settings, but at most "
+                    + StreamsConfig.MAX_RACK_AWARE_ASSIGNMENT_TAG_LIST_SIZE + " are allowed");
+        }
+        for (String key : assignmentKeys) {
+            if (!tags.containsKey(key)) {
+                throw new ConfigException(
+                        StreamsConfig.RACK_AWARE_ASSIGNMENT_TAGS_CONFIG,
+                        assignmentKeys,
+                        StreamsConfig.clientTagPrefix(key) + " is not set");
+            }
+        }
+        int maxKey = StreamsConfig.MAX_RACK_AWARE_ASSIGNMENT_TAG_KEY_LENGTH;
+        int maxValue = StreamsConfig.MAX_RACK_AWARE_ASSIGNMENT_TAG_VALUE_LENGTH;
+        tags.forEach((key, value) -> {
+            if (key.length() > maxKey || String.valueOf(value).length() > maxValue) {
+                throw new ConfigException(
+                        StreamsConfig.clientTagPrefix(key),
+                        value,
+                        "a tag's key is limited to " + maxKey + " characters, and its value to " + maxValue);
+            }
+        });
+    }
 }

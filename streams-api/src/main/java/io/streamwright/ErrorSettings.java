@@ -21,6 +21,10 @@ import java.util.List;
 final class ErrorSettings {
     private ErrorSettings() {}
 
+    static final String DEFAULT_PRODUCTION_HANDLER = "default.production.exception.handler";
+
+    static final String DEFAULT_DESERIALIZATION_HANDLER = "default.deserialization.exception.handler";
+
     /** A setting that Kafka Streams has until 5.0. */
     static final String PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED = "processing.exception.handler.global.enabled";
 
@@ -29,51 +33,51 @@ final class ErrorSettings {
                     StreamsConfig.TRANSACTION_ERROR_HANDLER_CONFIG,
                     TransactionErrorHandler.class,
                     CategoryTransactionErrorHandler.class,
-                    "Decides about errors of transactions."),
+                    "Chooses the response to a transaction error."),
             new Setting(
                     StreamsConfig.TRANSACTION_ERROR_CLASSIFIER_CONFIG,
                     CLASS,
                     Presence.optional("Leave it out for the categories of KIP-1050."),
                     MEDIUM,
                     Rule.classOrObjectThatIs(ErrorClassifier.class),
-                    "Says which category an error of a transaction falls into."),
+                    "Assigns a category to a transaction error. If unset, the categories of KIP-1050 apply."),
             handlers(
                     StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
                     DeserializationExceptionHandler.class,
                     LogAndFailExceptionHandler.class,
-                    "Decides about records that cannot be deserialized."),
+                    "Handles input that cannot be deserialized."),
             handlers(
-                    StreamsConfig.DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
+                    DEFAULT_DESERIALIZATION_HANDLER,
                     DeserializationExceptionHandler.class,
                     LogAndFailExceptionHandler.class,
-                    "Older name of " + StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG + "."),
+                    "Deprecated name of " + StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG + "."),
             handlers(
                     StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
                     ProcessingExceptionHandler.class,
                     LogAndFailProcessingExceptionHandler.class,
-                    "Decides what happens when a processor throws."),
+                    "Handles exceptions from processors, punctuators and partitioners."),
             handlers(
                     StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG,
                     ProductionExceptionHandler.class,
                     DefaultProductionExceptionHandler.class,
-                    "Decides about records that cannot be serialized or that the log refuses."),
+                    "Handles output that cannot be serialized or that the log rejects."),
             handlers(
-                    StreamsConfig.DEFAULT_PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG,
+                    DEFAULT_PRODUCTION_HANDLER,
                     ProductionExceptionHandler.class,
                     DefaultProductionExceptionHandler.class,
-                    "Older name of " + StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG + "."),
+                    "Deprecated name of " + StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG + "."),
             new Setting(
                     StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG,
                     STRING,
                     Presence.optional("Leave it out to write no dead letters."),
                     MEDIUM,
                     Rule.topicName(),
-                    "Topic to which the handlers of the house write records that fail."),
+                    "The topic to which the built-in handlers write failed records."),
             Setting.flag(
                     PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED,
                     false,
                     HIGH,
-                    "Whether the processing handler is asked about global stores; here it always is."));
+                    "Has no effect: the processing exception handler always covers global stores."));
 
     private static <T> Setting handlers(
             String name, Class<T> type, Class<? extends T> defaultType, String documentation) {

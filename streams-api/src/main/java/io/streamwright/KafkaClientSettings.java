@@ -6,18 +6,23 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Derives Kafka client configurations from the application's settings. In increasing precedence: unprefixed settings,
  * prefixed settings (most specific last), and the values that exactly-once processing requires. Each client method
- * returns a new map.
+ * returns a new map. Custom settings reach every client, for its interceptors and login handlers.
  *
  * @param address the bootstrap servers
  * @param config the application's settings
  */
 public record KafkaClientSettings(String address, Map<String, ?> config) {
+
+    /** The limit of an idempotent producer. */
+    private static final int MAX_IN_FLIGHT = 5;
 
     /** Keeps a copy of the settings. */
     public KafkaClientSettings {
@@ -26,7 +31,7 @@ public record KafkaClientSettings(String address, Map<String, ?> config) {
 
     /** Returns the settings of an admin client. */
     public Map<String, Object> admin(String clientId) {
-        Map<String, Object> settings = of(AdminClientConfig.configNames(), clientId, StreamsConfig.ADMIN_CLIENT_PREFIX);
+        Map<String, Object> settings = of(SettingNames.ADMIN, clientId, StreamsConfig.ADMIN_CLIENT_PREFIX);
         settings.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, address);
         // Unlike the other clients, the admin client does not push metrics by default.
         settings.putIfAbsent(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, true);
@@ -40,7 +45,7 @@ public record KafkaClientSettings(String address, Map<String, ?> config) {
      */
     public Map<String, Object> consumer(String clientId, String specialPrefix) {
         Map<String, Object> settings =
-                of(ConsumerConfig.configNames(), clientId, StreamsConfig.CONSUMER_PREFIX, specialPrefix);
+                of(SettingNames.CONSUMER, clientId, StreamsConfig.CONSUMER_PREFIX, specialPrefix);
         settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, address);
         settings.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
         settings.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
@@ -64,20 +69,34 @@ public record KafkaClientSettings(String address, Map<String, ?> config) {
 
     /** Returns the settings of an idempotent producer of bytes, without a transactional id. */
     public Map<String, Object> producer(String clientId) {
-        Map<String, Object> settings = of(ProducerConfig.configNames(), clientId, StreamsConfig.PRODUCER_PREFIX);
+        Map<String, Object> settings = of(SettingNames.PRODUCER, clientId, StreamsConfig.PRODUCER_PREFIX);
         settings.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, address);
         settings.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
         settings.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
         settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
         settings.put(ProducerConfig.ACKS_CONFIG, "all");
         settings.remove(ProducerConfig.TRANSACTIONAL_ID_CONFIG);
+        requireIdempotence(settings, ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, MAX_IN_FLIGHT);
+        requireIdempotence(settings, ProducerConfig.RETRIES_CONFIG, Integer.MAX_VALUE);
         return settings;
+    }
+
+    /** Rejects a value that rules out idempotence, or drops it if the settings may be meant for at-least-once. */
+    private void requireIdempotence(Map<String, Object> producer, String name, int max) {
+        Object given = producer.get(name);
+        if (ConfigDef.parseType(name, given, ConfigDef.Type.INT) instanceof Integer value
+                && (value < 1 || value > max)) {
+            if (ClientSettings.requestExactlyOnce(config)) {
+                throw new ConfigException(name, given, "exactly-once processing needs a value from 1 to " + max);
+            }
+            producer.remove(name);
+        }
     }
 
     private Map<String, Object> of(Set<String> known, String clientId, String... prefixes) {
         Map<String, Object> settings = new HashMap<>();
         config.forEach((setting, value) -> {
-            if (known.contains(setting) && value != null) {
+            if ((known.contains(setting) || SettingNames.isCustom(setting)) && value != null) {
                 settings.put(setting, value);
             }
         });

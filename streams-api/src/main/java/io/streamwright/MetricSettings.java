@@ -24,36 +24,36 @@ final class MetricSettings {
                     LIST,
                     Presence.defaultsTo(List.of(JmxReporter.class.getName())),
                     LOW,
-                    Rule.any("names of classes that are " + MetricsReporter.class.getName()),
-                    "Who is told of all metrics; nobody if empty."),
+                    Rule.any("names of classes that implement " + MetricsReporter.class.getName()),
+                    "The metrics reporters. An empty list disables JMX."),
             new Setting(
                     StreamsConfig.METRICS_RECORDING_LEVEL_CONFIG,
                     STRING,
                     Presence.defaultsTo(RecordingLevel.INFO.name()),
                     LOW,
                     Rule.oneOf(RecordingLevel.INFO.name(), RecordingLevel.DEBUG.name(), RecordingLevel.TRACE.name()),
-                    "Which sensors record."),
+                    "The most detailed level of sensors that record."),
             new Setting(
                     StreamsConfig.METRICS_NUM_SAMPLES_CONFIG,
                     INT,
                     Presence.defaultsTo(2),
                     LOW,
                     Rule.atLeast(1, "samples"),
-                    "Over how many samples rates, averages and maxima are taken."),
+                    "The number of samples behind rates, averages and maxima."),
             new Setting(
                     StreamsConfig.METRICS_SAMPLE_WINDOW_MS_CONFIG,
                     LONG,
                     Presence.defaultsTo(TimeUnit.SECONDS.toMillis(30)),
                     LOW,
                     Rule.atLeast(1, "ms"),
-                    "How long a sample is."),
+                    "The length of a sample."),
             new Setting(
                     StreamsConfig.BUILT_IN_METRICS_VERSION_CONFIG,
                     STRING,
                     Presence.defaultsTo(StreamsConfig.METRICS_LATEST),
                     LOW,
                     Rule.oneOf(StreamsConfig.METRICS_LATEST),
-                    "Which names metrics have."));
+                    "The version of the metric names."));
 
     static MetricConfig config(StreamsConfig config) {
         return new MetricConfig()

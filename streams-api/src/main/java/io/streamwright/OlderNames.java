@@ -6,9 +6,9 @@ import java.util.Map;
 final class OlderNames {
     /** The newer name, by the older one. */
     static final Map<String, String> NEWER = Map.of(
-            StreamsConfig.DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
+            ErrorSettings.DEFAULT_DESERIALIZATION_HANDLER,
             StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
-            StreamsConfig.DEFAULT_PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG,
+            ErrorSettings.DEFAULT_PRODUCTION_HANDLER,
             StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG,
             StoreSettings.CACHE_MAX_BYTES_BUFFERING,
             StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG,

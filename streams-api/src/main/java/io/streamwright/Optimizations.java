@@ -15,7 +15,7 @@ final class Optimizations {
             StreamsConfig.SINGLE_STORE_SELF_JOIN);
 
     static final String ALLOWED = StreamsConfig.NO_OPTIMIZATION + ", " + StreamsConfig.OPTIMIZE + ", or one or more of "
-            + String.join(", ", EACH) + " with commas between them";
+            + String.join(", ", EACH) + ", comma-separated";
 
     /** Returns what is wrong with the text, in words that continue "it "; null if nothing is. */
     static @Nullable String problem(String text) {
@@ -29,7 +29,7 @@ final class Optimizations {
                         && !word.equals(StreamsConfig.OPTIMIZE)
                         && !word.equals(StreamsConfig.NO_OPTIMIZATION))
                 .findFirst()
-                .map(word -> "has the unknown word '" + word + "'")
+                .map(word -> "has the unknown optimization '" + word + "'")
                 .orElse(null);
     }
 

@@ -22,17 +22,17 @@ final class QuerySettings {
             new Setting(
                     StreamsConfig.APPLICATION_SERVER_CONFIG,
                     STRING,
-                    new Presence(false, "", "Leave it out if this instance takes no requests of others."),
+                    new Presence(false, "", "Leave it out if this instance serves no remote queries."),
                     LOW,
                     new Rule("host:port", value -> problemOfEndpoint((String) value)),
-                    "Where this instance takes requests of others."),
+                    "The endpoint advertised to other instances for queries. The library does not listen on " + "it."),
             new Setting(
                     StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG,
                     STRING,
                     Presence.defaultsTo(StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_DEFAULT),
                     LOW,
-                    new Rule(LEVELS, value -> isLevel((String) value) ? null : "is none of the allowed words"),
-                    "What queries may see; they see committed data only, with either."));
+                    new Rule(LEVELS, value -> isLevel((String) value) ? null : "is not an allowed value"),
+                    "Queries see only committed data at either level."));
 
     private QuerySettings() {}
 

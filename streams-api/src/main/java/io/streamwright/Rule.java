@@ -36,8 +36,7 @@ record Rule(String allowed, Function<Object, @Nullable String> problem) {
     static Rule oneOf(String... words) {
         List<String> list = List.of(words);
         return new Rule(
-                String.join(", ", list),
-                value -> list.contains((String) value) ? null : "is none of the allowed words");
+                String.join(", ", list), value -> list.contains((String) value) ? null : "is not an allowed value");
     }
 
     /** Accepts a few words, in upper or lower case. */
@@ -45,9 +44,7 @@ record Rule(String allowed, Function<Object, @Nullable String> problem) {
         List<String> list = List.of(words);
         return new Rule(
                 String.join(", ", list) + ", in upper or lower case",
-                value -> list.stream().anyMatch(((String) value)::equalsIgnoreCase)
-                        ? null
-                        : "is none of the allowed words");
+                value -> list.stream().anyMatch(((String) value)::equalsIgnoreCase) ? null : "is not an allowed value");
     }
 
     /** Accepts classes that the engine can make an object of. */

@@ -86,13 +86,17 @@ record Setting(
         return value != null && !(value instanceof Class<?>) && !(value instanceof String);
     }
 
-    private Object parse(Object given) {
+    Object parse(Object given) {
         if (type == ConfigDef.Type.CLASS && isObject(given)) {
             return given; // the rule says whether it may be one
         }
         try {
+            if (type == ConfigDef.Type.CLASS && given instanceof String className) {
+                // Not initialized yet: its static fields may need RocksDB's native library.
+                return Class.forName(className.trim(), false, ClassLoading.currentLoader());
+            }
             return ConfigDef.parseType(name, given, type);
-        } catch (ConfigException e) {
+        } catch (ConfigException | ClassNotFoundException e) {
             throw refusal(given, problemOfType());
         }
     }
@@ -121,7 +125,7 @@ record Setting(
             case DOUBLE -> "is not a number";
             case BOOLEAN -> "is neither true nor false";
             case CLASS -> "is not found on the class path";
-            case STRING, PASSWORD -> "is not a text";
+            case STRING, PASSWORD -> "is not a string";
             case LIST -> "is not a list";
         };
     }

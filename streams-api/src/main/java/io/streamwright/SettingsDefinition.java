@@ -12,26 +12,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class SettingsDefinition extends ConfigDef {
 
+    private final List<Setting> settings;
+
     SettingsDefinition(List<Setting> settings) {
+        this.settings = settings;
         settings.forEach(setting -> setting.defineIn(this));
     }
 
-    /** Reads the settings; an object is its own value. */
+    /** Validates and parses settings whose config provider variables have been resolved. */
     @Override
     public Map<String, Object> parse(Map<?, ?> props) {
-        Map<Object, @Nullable Object> texts = new HashMap<>();
-        Map<String, Object> objects = new HashMap<>();
-        props.forEach((name, value) -> {
-            ConfigKey key = configKeys().get(name);
-            if (key != null && key.type == Type.CLASS && Setting.isObject(value)) {
-                key.validator.ensureValid(key.name, value);
-                objects.put(key.name, value);
-            } else {
-                texts.put(name, value);
+        Map<Object, @Nullable Object> others = new HashMap<>(props);
+        Map<String, Object> classesAndInstances = new HashMap<>();
+        for (Setting setting : settings) {
+            setting.check(props);
+            Object given = props.get(setting.name());
+            if (setting.type() == Type.CLASS && given != null) {
+                others.remove(setting.name());
+                classesAndInstances.put(setting.name(), setting.parse(given));
             }
-        });
-        Map<String, Object> values = super.parse(texts);
-        values.putAll(objects);
+        }
+        Map<String, Object> values = super.parse(others);
+        values.putAll(classesAndInstances);
         return values;
     }
 }

@@ -37,16 +37,19 @@ final class StoreSettings {
             new Setting(
                     StreamsConfig.STATE_DIR_CONFIG,
                     STRING,
-                    Presence.optional("Leave it out for a directory that goes with the log."),
+                    Presence.optional("Leave it out for the default directory."),
                     HIGH,
                     DIRECTORY,
-                    "Where stores are kept, in a directory for each application."),
+                    "The parent of each application's state directory. If unset: PATH-state for "
+                            + "embedded:PATH, a temporary directory for memory:NAME, and ~/.streamwright/state for "
+                            + "Kafka."),
             bytes(
                     StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG,
                     10 * MEBIBYTE,
                     0,
                     MEDIUM,
-                    "0: tables forward every update; otherwise one per key and transaction."),
+                    "With 0, tables forward every update. With any other value, they forward one per key and "
+                            + "transaction."),
             bytes(
                     StreamsConfig.STATE_MEMORY_MAX_BYTES_CONFIG,
                     MAX_HEAP_BYTES / 4,
@@ -58,63 +61,64 @@ final class StoreSettings {
                     10 * MEBIBYTE,
                     0,
                     MEDIUM,
-                    "Older name of " + StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG + "."),
+                    "Deprecated name of " + StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG + "."),
             bytes(
                     StreamsConfig.STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG,
                     Math.min(64 * MEBIBYTE, MAX_HEAP_BYTES / 10),
                     CommitLimits.UNBOUNDED,
                     LOW,
-                    "Uncommitted state, all workers, at which a task commits early; -1: no bound."),
+                    "The amount of uncommitted state, divided among the tasks, that triggers an early commit."
+                            + " -1 disables the limit."),
             Setting.flag(
                     StreamsConfig.TRANSACTIONAL_STATE_STORES_CONFIG,
                     true,
                     LOW,
-                    "Whether stores take part in the transactions of their tasks; here they always do."),
+                    "Has no effect: stores always take part in transactions."),
             Setting.flag(
                     StreamsConfig.ALLOW_OS_GROUP_WRITE_ACCESS_CONFIG,
                     false,
                     LOW,
-                    "Whether the operating system's group may write to the directories of state."),
+                    "Whether the state directory is group-writable."),
             Setting.ms(
                     StreamsConfig.STATE_CLEANUP_DELAY_MS_CONFIG,
                     600_000,
                     0,
                     LOW,
-                    "How long the state of a task that has moved away stays."),
+                    "How long local state is kept after its task has moved away."),
             Setting.ms(
                     StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG,
                     StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED,
                     StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED,
                     LOW,
-                    "At what age state is deleted when an application starts; -1: none."),
+                    "The age at which unused local state is deleted at startup. -1 disables this."),
             Setting.ms(
                     StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG,
                     TimeUnit.DAYS.toMillis(1),
                     0,
                     LOW,
-                    "Added to the retention of window and session stores for that of their changelogs."),
+                    "How much longer than a window or session store its changelog retains records."),
             new Setting(
                     StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG,
                     CLASS,
-                    Presence.optional("Leave it out for the settings of the house."),
+                    Presence.optional("Leave it out for the built-in options."),
                     LOW,
                     Rule.classThatIs(RocksDBConfigSetter.class),
-                    "Settings of RocksDB of the program's own."),
+                    "Customizes the RocksDB options of each store."),
             new Setting(
                     StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG,
                     CLASS,
-                    Presence.optional("Leave it out for the stores of the house."),
+                    Presence.optional("Leave it out for persistent stores."),
                     LOW,
                     Rule.classThatIs(DslStoreSuppliers.class),
-                    "Makes the stores of DSL operators for which the program names no supplier."),
+                    "Supplies the stores of DSL operators that have no supplier. If unset, they are " + "persistent."),
             new Setting(
                     DEFAULT_DSL_STORE,
                     STRING,
                     Presence.defaultsTo(ROCKS_DB),
                     LOW,
                     Rule.oneOf(ROCKS_DB, IN_MEMORY),
-                    "Kind of the stores of DSL operators, where " + StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG
-                            + " is not set."),
+                    "Deprecated. The store type of a topology that is built with a TopologyConfig, unless "
+                            + "dsl.store.suppliers.class is set."),
             new Setting(
                     StreamsConfig.DSL_STORE_FORMAT_CONFIG,
                     STRING,

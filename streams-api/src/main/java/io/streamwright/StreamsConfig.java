@@ -4,7 +4,9 @@ import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.TransactionErrorHandler;
+import io.streamwright.kstream.TimeWindowedDeserializer;
 import io.streamwright.processor.TimestampExtractor;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.Configurable;
@@ -86,7 +89,7 @@ public class StreamsConfig extends AbstractConfig {
     /** How long a task may repeat failed calls without progress before it fails. Milliseconds; default 300000. */
     public static final String TASK_TIMEOUT_MS_CONFIG = "task.timeout.ms";
 
-    /** The processing guarantee. Only the default, {@link #EXACTLY_ONCE_V2}, is supported. */
+    /** The processing guarantee. Processing is exactly-once with either value. */
     public static final String PROCESSING_GUARANTEE_CONFIG = "processing.guarantee";
 
     /** Time between two log lines that sum up a worker's work; -1 for none. Milliseconds; default 120000. */
@@ -110,9 +113,6 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG = "deserialization.exception.handler";
 
-    /** Older name of {@link #DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG}, read where that is not set. */
-    public static final String DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG = "default.deserialization.exception.handler";
-
     /**
      * Decides what happens when a processor throws: a class of {@link ProcessingExceptionHandler}, or an object. Default
      * {@link io.streamwright.errors.LogAndFailProcessingExceptionHandler}.
@@ -125,9 +125,6 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG = "production.exception.handler";
 
-    /** Older name of {@link #PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG}, read where that is not set. */
-    public static final String DEFAULT_PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG = "default.production.exception.handler";
-
     /** The dead letter topic of the built-in exception handlers. By default no dead letters are written. */
     public static final String ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG = "errors.dead.letter.queue.topic.name";
 
@@ -138,7 +135,8 @@ public class StreamsConfig extends AbstractConfig {
     public static final String APPLICATION_SERVER_CONFIG = "application.server";
 
     /** The default {@link IsolationLevel} of interactive queries. They see only committed data at either level. */
-    public static final String DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG = "default.interactive.query.isolation.level";
+    public static final String DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG =
+            "default.interactive.query.isolation.level";
 
     /** Default of {@link #DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG}. */
     public static final String DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_DEFAULT = "READ_UNCOMMITTED";
@@ -158,7 +156,7 @@ public class StreamsConfig extends AbstractConfig {
     /** Exactly-once processing: each record affects the results once, despite failures. */
     public static final String EXACTLY_ONCE_V2 = "exactly_once_v2";
 
-    /** Rejected as a value, since exactly-once subsumes it. Exists for source compatibility. */
+    /** Accepted, but processing is still exactly-once. */
     public static final String AT_LEAST_ONCE = "at_least_once";
 
     /** Disables topology optimizations. */
@@ -183,7 +181,8 @@ public class StreamsConfig extends AbstractConfig {
      * Whether {@code build()} refuses internal topics and stores whose names are generated (KIP-1111). Boolean; default
      * false.
      */
-    public static final String ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG = "ensure.explicit.internal.resource.naming";
+    public static final String ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG =
+            "ensure.explicit.internal.resource.naming";
 
     /**
      * Stores that may start although the deployment check finds them incompatible with their existing state. Their results may be
@@ -252,7 +251,8 @@ public class StreamsConfig extends AbstractConfig {
      * Extra retention for window and session changelogs, to allow for clock drift. Applied when the changelog is
      * created. Milliseconds; default one day.
      */
-    public static final String WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG = "windowstore.changelog.additional.retention.ms";
+    public static final String WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG =
+            "windowstore.changelog.additional.retention.ms";
 
     /** Whether stores take part in the transactions of their tasks; here they always do. Boolean; default true. */
     public static final String TRANSACTIONAL_STATE_STORES_CONFIG = "enable.transactional.statestores";
@@ -470,51 +470,230 @@ public class StreamsConfig extends AbstractConfig {
     /** How many characters the value of a tag may have. */
     public static final int MAX_RACK_AWARE_ASSIGNMENT_TAG_VALUE_LENGTH = 30;
 
+    // ---- accepted for source compatibility with Kafka Streams
+
+    /** The class that creates Kafka clients. Has no effect. */
+    public static final String DEFAULT_CLIENT_SUPPLIER_CONFIG = "default.client.supplier";
+
+    /** The Kafka Streams version before a rolling upgrade, one of the constants that follow. Has no effect. */
+    public static final String UPGRADE_FROM_CONFIG = "upgrade.from";
+
+    public static final String UPGRADE_FROM_24 = "2.4";
+    public static final String UPGRADE_FROM_25 = "2.5";
+    public static final String UPGRADE_FROM_26 = "2.6";
+    public static final String UPGRADE_FROM_27 = "2.7";
+    public static final String UPGRADE_FROM_28 = "2.8";
+    public static final String UPGRADE_FROM_30 = "3.0";
+    public static final String UPGRADE_FROM_31 = "3.1";
+    public static final String UPGRADE_FROM_32 = "3.2";
+    public static final String UPGRADE_FROM_33 = "3.3";
+    public static final String UPGRADE_FROM_34 = "3.4";
+    public static final String UPGRADE_FROM_35 = "3.5";
+    public static final String UPGRADE_FROM_36 = "3.6";
+    public static final String UPGRADE_FROM_37 = "3.7";
+    public static final String UPGRADE_FROM_38 = "3.8";
+    public static final String UPGRADE_FROM_39 = "3.9";
+    public static final String UPGRADE_FROM_40 = "4.0";
+    public static final String UPGRADE_FROM_41 = "4.1";
+    public static final String UPGRADE_FROM_42 = "4.2";
+    public static final String UPGRADE_FROM_43 = "4.3";
+
+    /**
+     * The deserialization exception handler, unless the newer setting is present.
+     *
+     * @deprecated use {@link #DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG}
+     */
+    @Deprecated
+    public static final String DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG =
+            ErrorSettings.DEFAULT_DESERIALIZATION_HANDLER;
+
+    /**
+     * The production exception handler, unless the newer setting is present.
+     *
+     * @deprecated use {@link #PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG}
+     */
+    @Deprecated
+    public static final String DEFAULT_PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG =
+            ErrorSettings.DEFAULT_PRODUCTION_HANDLER;
+
+    /**
+     * The record cache size, unless the newer setting is present.
+     *
+     * @deprecated use {@link #STATESTORE_CACHE_MAX_BYTES_CONFIG}
+     */
+    @Deprecated
+    public static final String CACHE_MAX_BYTES_BUFFERING_CONFIG = StoreSettings.CACHE_MAX_BYTES_BUFFERING;
+
+    /**
+     * The store type of DSL operators in a topology with a {@link TopologyConfig}.
+     *
+     * @deprecated use {@link #DSL_STORE_SUPPLIERS_CLASS_CONFIG}
+     */
+    @Deprecated
+    public static final String DEFAULT_DSL_STORE_CONFIG = StoreSettings.DEFAULT_DSL_STORE;
+
+    /**
+     * Selects persistent stores.
+     *
+     * @deprecated use {@link #DSL_STORE_SUPPLIERS_CLASS_CONFIG}
+     */
+    @Deprecated
+    public static final String ROCKS_DB = StoreSettings.ROCKS_DB;
+
+    /**
+     * Selects in-memory stores.
+     *
+     * @deprecated use {@link #DSL_STORE_SUPPLIERS_CLASS_CONFIG}
+     */
+    @Deprecated
+    public static final String IN_MEMORY = StoreSettings.IN_MEMORY;
+
+    /**
+     * The default store type.
+     *
+     * @deprecated use {@link #DSL_STORE_SUPPLIERS_CLASS_CONFIG}
+     */
+    @Deprecated
+    public static final String DEFAULT_DSL_STORE = ROCKS_DB;
+
+    /**
+     * The key serde class inside a windowed serde.
+     *
+     * @deprecated use {@code windowed.inner.serializer.class} and {@code windowed.inner.deserializer.class}
+     */
+    @Deprecated
+    public static final String WINDOWED_INNER_CLASS_SERDE = StreamsConfigDef.WINDOWED_INNER_SERDE;
+
+    /**
+     * The window size of a time-windowed deserializer.
+     *
+     * @deprecated use {@link TimeWindowedDeserializer#WINDOW_SIZE_MS_CONFIG}
+     */
+    @Deprecated
+    public static final String WINDOW_SIZE_MS_CONFIG = TimeWindowedDeserializer.WINDOW_SIZE_MS_CONFIG;
+
+    /**
+     * Has no effect.
+     *
+     * @deprecated the processing exception handler always covers global stores
+     */
+    @Deprecated
+    public static final String PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED_CONFIG =
+            ErrorSettings.PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED;
+
+    /**
+     * A thread index for {@link #getMainConsumerConfigs}.
+     *
+     * @deprecated pass any number
+     */
+    @Deprecated
+    public static final int DUMMY_THREAD_INDEX = 1;
+
+    @Deprecated
+    public static final String BUFFERED_RECORDS_PER_PARTITION_DOC =
+            StreamsConfigDef.documentation(BUFFERED_RECORDS_PER_PARTITION_CONFIG);
+
+    @Deprecated
+    public static final String CACHE_MAX_BYTES_BUFFERING_DOC =
+            StreamsConfigDef.documentation(CACHE_MAX_BYTES_BUFFERING_CONFIG);
+
+    @Deprecated
+    public static final String DEFAULT_CLIENT_SUPPLIER_DOC = "Has no effect.";
+
+    @Deprecated
+    public static final String DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_DOC =
+            StreamsConfigDef.documentation(DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG);
+
+    @Deprecated
+    public static final String DEFAULT_DSL_STORE_DOC = StreamsConfigDef.documentation(DEFAULT_DSL_STORE_CONFIG);
+
+    @Deprecated
+    public static final String DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_DOC =
+            StreamsConfigDef.documentation(DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_CONFIG);
+
+    @Deprecated
+    public static final String ENABLE_METRICS_PUSH_DOC = StreamsConfigDef.documentation(ENABLE_METRICS_PUSH_CONFIG);
+
+    @Deprecated
+    public static final String MAX_TASK_IDLE_MS_DOC = StreamsConfigDef.documentation(MAX_TASK_IDLE_MS_CONFIG);
+
+    @Deprecated
+    public static final String PROCESSING_EXCEPTION_HANDLER_CLASS_DOC =
+            StreamsConfigDef.documentation(PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG);
+
+    @Deprecated
+    public static final String RACK_AWARE_ASSIGNMENT_NON_OVERLAP_COST_DOC =
+            StreamsConfigDef.documentation(RACK_AWARE_ASSIGNMENT_NON_OVERLAP_COST_CONFIG);
+
+    @Deprecated
+    public static final String RACK_AWARE_ASSIGNMENT_STRATEGY_DOC =
+            StreamsConfigDef.documentation(RACK_AWARE_ASSIGNMENT_STRATEGY_CONFIG);
+
+    @Deprecated
+    public static final String RACK_AWARE_ASSIGNMENT_TRAFFIC_COST_DOC =
+            StreamsConfigDef.documentation(RACK_AWARE_ASSIGNMENT_TRAFFIC_COST_CONFIG);
+
+    @Deprecated
+    public static final String STATESTORE_CACHE_MAX_BYTES_DOC =
+            StreamsConfigDef.documentation(STATESTORE_CACHE_MAX_BYTES_CONFIG);
+
+    @Deprecated
+    public static final String TASK_TIMEOUT_MS_DOC = StreamsConfigDef.documentation(TASK_TIMEOUT_MS_CONFIG);
+
     private static final Logger log = LoggerFactory.getLogger(StreamsConfig.class);
     private static final ConfigDef DEFINITION = StreamsConfigDef.definition();
 
+    /** The ids of the applications that were warned about their guarantee; one may build several configurations. */
+    private static final Set<String> GUARANTEE_LOGGED = ConcurrentHashMap.newKeySet();
+
+    private final ClassLoader classLoader = ClassLoading.currentLoader();
     private final CommitLimits commitLimits;
     private final AutoOffsetReset defaultOffsetReset;
 
     /**
-     * Checks settings.
+     * Validates the settings.
      *
-     * @param props settings by name; a {@link java.util.Properties} will do
-     * @throws ConfigException if a setting is missing or wrong, or two do not go together
+     * @param props settings by name; the defaults of a {@link java.util.Properties} count too
+     * @throws ConfigException if a setting is missing or invalid, or conflicts with another
      */
     public StreamsConfig(Map<?, ?> props) {
         this(props, false);
     }
 
     /**
-     * Checks settings.
+     * Validates the settings.
      *
      * @param props settings by name
      * @param doLog whether to write all settings to the log
-     * @throws ConfigException if a setting is missing or wrong, or two do not go together
+     * @throws ConfigException if a setting is missing or invalid, or conflicts with another
      */
     protected StreamsConfig(Map<?, ?> props, boolean doLog) {
-        this(StreamsConfigDef.checked(props), doLog, Set.of());
+        this(RawSettings.of(props), doLog, Set.of());
         new UnknownSettings(StreamsConfigDef.names()).describe(originals()).ifPresent(log::warn);
+        if (AT_LEAST_ONCE.equals(getString(PROCESSING_GUARANTEE_CONFIG)) && GUARANTEE_LOGGED.add(applicationId())) {
+            log.warn(
+                    "application {} sets processing.guarantee=at_least_once but runs exactly-once;"
+                            + " its output is transactional, so read it with isolation.level=read_committed",
+                    applicationId());
+        }
     }
 
     /** Applies overrides without repeating warnings or reconfiguring the retained instances. */
     StreamsConfig(StreamsConfig application, Map<String, ?> merged, Set<String> replaced) {
-        this(StreamsConfigDef.checked(merged), false, application.objectsBut(replaced));
+        this(RawSettings.of(merged), false, application.instancesExcept(replaced));
     }
 
-    private StreamsConfig(Map<?, ?> checked, boolean doLog, Set<?> configured) {
-        super(DEFINITION, checked, doLog);
-        var ofClients = new ClientSettings(originals());
-        this.commitLimits = new CommitLimits(
-                getLong(COMMIT_INTERVAL_MS_CONFIG),
-                ofClients.transactionTimeoutMs(),
-                getLong(STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG));
-        this.defaultOffsetReset = ofClients.offsetReset();
+    private StreamsConfig(Map<?, ?> settings, boolean doLog, Set<?> configured) {
+        super(DEFINITION, settings, doLog);
+        var clients = new ClientSettings(originals());
+        this.commitLimits = clients.commitLimits(
+                getLong(COMMIT_INTERVAL_MS_CONFIG), getLong(STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG));
+        this.defaultOffsetReset = clients.offsetReset();
+        ClusterSettings.checkTags(originalsWithPrefix(CLIENT_TAG_PREFIX), getList(RACK_AWARE_ASSIGNMENT_TAGS_CONFIG));
         configureObjects(configured);
     }
 
-    private Set<Object> objectsBut(Set<String> names) {
+    private Set<Object> instancesExcept(Set<String> names) {
         Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
         values().forEach((name, value) -> {
             if (value instanceof Configurable && !names.contains(name)) {
@@ -537,6 +716,16 @@ public class StreamsConfig extends AbstractConfig {
     public Map<String, String> getClientTags() {
         return originalsWithPrefix(CLIENT_TAG_PREFIX).entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, tag -> String.valueOf(tag.getValue())));
+    }
+
+    /** Returns the loader of the classes that settings name, which is chosen when this configuration is created. */
+    public ClassLoader classLoader() {
+        return classLoader;
+    }
+
+    @Override
+    public <T> List<T> getConfiguredInstances(List<String> classNames, Class<T> type, Map<String, Object> overrides) {
+        return ClassLoading.call(classLoader, () -> super.getConfiguredInstances(classNames, type, overrides));
     }
 
     /** Returns the definition of all settings. */
@@ -603,6 +792,25 @@ public class StreamsConfig extends AbstractConfig {
         return getString(APPLICATION_ID_CONFIG);
     }
 
+    /**
+     * Checks that the application id can prefix topic names. The constructor does not, because tests use placeholders.
+     *
+     * @throws ConfigException if it cannot
+     */
+    public void checkApplicationId() {
+        if (!Rule.TOPIC_CHARACTERS.matcher(applicationId()).matches()) {
+            throw new ConfigException(
+                    APPLICATION_ID_CONFIG,
+                    applicationId(),
+                    "it prefixes topic names, so use a-z, A-Z, 0-9, '.', '_' and '-'");
+        }
+    }
+
+    /** Returns false: instances always use the classic group protocol. */
+    protected boolean isStreamsProtocolEnabled() {
+        return false;
+    }
+
     /** Returns the address of the log, as one text. */
     public String bootstrapServers() {
         return address().text();
@@ -666,14 +874,14 @@ public class StreamsConfig extends AbstractConfig {
 
     /** Returns the configuration for an admin client that connects like the application's own. */
     public Map<String, Object> getAdminConfigs(String clientId) {
-        return ofKafkaClients().admin(clientId);
+        return kafkaClients().admin(clientId);
     }
 
     /**
      * Returns the configuration of the tasks' byte-array producers, without a transactional id, which cannot be shared.
      */
     public Map<String, Object> getProducerConfigs(String clientId) {
-        return ofKafkaClients().producer(clientId);
+        return kafkaClients().producer(clientId);
     }
 
     /**
@@ -682,7 +890,7 @@ public class StreamsConfig extends AbstractConfig {
      * @param threadIdx appended to {@code group.instance.id}, if set, to make it unique
      */
     public Map<String, Object> getMainConsumerConfigs(String groupId, String clientId, int threadIdx) {
-        Map<String, Object> settings = ofKafkaClients().consumer(clientId, MAIN_CONSUMER_PREFIX);
+        Map<String, Object> settings = kafkaClients().consumer(clientId, MAIN_CONSUMER_PREFIX);
         settings.put(CommonClientConfigs.GROUP_ID_CONFIG, groupId);
         settings.computeIfPresent(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG, (name, id) -> id + "-" + threadIdx);
         return settings;
@@ -690,15 +898,15 @@ public class StreamsConfig extends AbstractConfig {
 
     /** Returns the configuration of a byte-array restore consumer, which has no group. */
     public Map<String, Object> getRestoreConsumerConfigs(String clientId) {
-        return ofKafkaClients().loneConsumer(clientId, RESTORE_CONSUMER_PREFIX);
+        return kafkaClients().loneConsumer(clientId, RESTORE_CONSUMER_PREFIX);
     }
 
     /** Returns the configuration of a byte-array global consumer, which has no group. */
     public Map<String, Object> getGlobalConsumerConfigs(String clientId) {
-        return ofKafkaClients().loneConsumer(clientId, GLOBAL_CONSUMER_PREFIX);
+        return kafkaClients().loneConsumer(clientId, GLOBAL_CONSUMER_PREFIX);
     }
 
-    private KafkaClientSettings ofKafkaClients() {
+    private KafkaClientSettings kafkaClients() {
         return new KafkaClientSettings(bootstrapServers(), originals());
     }
 
@@ -726,14 +934,14 @@ public class StreamsConfig extends AbstractConfig {
 
     /** Returns the configured transaction error handler. If it was set as a class, each call creates a new instance. */
     public TransactionErrorHandler transactionErrorHandler() {
-        return made(TRANSACTION_ERROR_HANDLER_CONFIG, TransactionErrorHandler.class);
+        return instance(TRANSACTION_ERROR_HANDLER_CONFIG, TransactionErrorHandler.class);
     }
 
     /** Returns the configured error classifier. If it was set as a class, each call creates a new instance. */
     public ErrorClassifier errorClassifier() {
         return get(TRANSACTION_ERROR_CLASSIFIER_CONFIG) == null
                 ? ErrorClassifier.standard()
-                : made(TRANSACTION_ERROR_CLASSIFIER_CONFIG, ErrorClassifier.class);
+                : instance(TRANSACTION_ERROR_CLASSIFIER_CONFIG, ErrorClassifier.class);
     }
 
     /**
@@ -741,10 +949,9 @@ public class StreamsConfig extends AbstractConfig {
      * instance.
      */
     public DeserializationExceptionHandler deserializationExceptionHandler() {
-        return made(
+        return instance(
                 nameInUse(
-                        DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
-                        DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG),
+                        DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG, ErrorSettings.DEFAULT_DESERIALIZATION_HANDLER),
                 DeserializationExceptionHandler.class);
     }
 
@@ -752,16 +959,36 @@ public class StreamsConfig extends AbstractConfig {
      * Returns the configured processing exception handler. If it was set as a class, each call creates a new instance.
      */
     public ProcessingExceptionHandler processingExceptionHandler() {
-        return made(PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG, ProcessingExceptionHandler.class);
+        return instance(PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG, ProcessingExceptionHandler.class);
     }
 
     /**
      * Returns the configured production exception handler. If it was set as a class, each call creates a new instance.
      */
     public ProductionExceptionHandler productionExceptionHandler() {
-        return made(
-                nameInUse(PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG, DEFAULT_PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG),
+        return instance(
+                nameInUse(PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG, ErrorSettings.DEFAULT_PRODUCTION_HANDLER),
                 ProductionExceptionHandler.class);
+    }
+
+    /**
+     * Returns the configured deserialization exception handler.
+     *
+     * @deprecated use {@link #deserializationExceptionHandler()}
+     */
+    @Deprecated
+    public DeserializationExceptionHandler defaultDeserializationExceptionHandler() {
+        return deserializationExceptionHandler();
+    }
+
+    /**
+     * Returns the configured production exception handler.
+     *
+     * @deprecated use {@link #productionExceptionHandler()}
+     */
+    @Deprecated
+    public ProductionExceptionHandler defaultProductionExceptionHandler() {
+        return productionExceptionHandler();
     }
 
     /** Returns the dead letter topic of the built-in handlers, or null if none is set. */
@@ -773,7 +1000,7 @@ public class StreamsConfig extends AbstractConfig {
         return originals().containsKey(name) ? name : olderName;
     }
 
-    private <T> T made(String name, Class<T> type) {
+    private <T> T instance(String name, Class<T> type) {
         Object value = get(name);
         return value instanceof Class<?> ? getConfiguredInstance(name, type) : type.cast(value);
     }
@@ -783,11 +1010,26 @@ public class StreamsConfig extends AbstractConfig {
             return null;
         }
         Serde<?> serde = getConfiguredInstance(name, Serde.class);
-        serde.configure(originals(), isKey);
+        try {
+            ClassLoading.run(classLoader, () -> serde.configure(originals(), isKey));
+        } catch (RuntimeException e) {
+            throw new StreamsException(
+                    "cannot configure " + name + " " + serde.getClass().getName() + ": " + e.getMessage(), e);
+        }
         return serde;
     }
 
     private LogAddress address() {
         return LogAddress.of(getList(BOOTSTRAP_SERVERS_CONFIG));
+    }
+
+    /** Internal Kafka Streams settings that tests often set. They have no effect, because emission is not throttled. */
+    public static class InternalConfig {
+        public static final String EMIT_INTERVAL_MS_KSTREAMS_OUTER_JOIN_SPURIOUS_RESULTS_FIX =
+                "__emit.interval.ms.kstreams.outer.join.spurious.results.fix__";
+        public static final String EMIT_INTERVAL_MS_KSTREAMS_WINDOWED_AGGREGATION =
+                "__emit.interval.ms.kstreams.windowed.aggregation__";
+
+        private InternalConfig() {}
     }
 }

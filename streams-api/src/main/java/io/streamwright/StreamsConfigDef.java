@@ -6,20 +6,20 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import static org.apache.kafka.common.config.ConfigDef.Type.CLASS;
 import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
+import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
+import com.google.common.collect.ImmutableMap;
 import io.streamwright.Setting.Presence;
+import io.streamwright.kstream.TimeWindowedDeserializer;
 import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.TimestampExtractor;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
@@ -27,15 +27,14 @@ import org.apache.kafka.common.serialization.Serdes;
 final class StreamsConfigDef {
     private StreamsConfigDef() {}
 
+    static final String WINDOWED_INNER_SERDE = "windowed.inner.class.serde";
+
     private static final int MAX_APPLICATION_ID_LENGTH = 200;
 
     private static final Rule APPLICATION_ID = new Rule(
             "1 to " + MAX_APPLICATION_ID_LENGTH + " of the characters a-z, A-Z, 0-9, '.', '_' and '-'", value -> {
                 String id = (String) value;
-                if (!Rule.TOPIC_CHARACTERS.matcher(id).matches()) {
-                    return "cannot start the name of a topic";
-                }
-                if (id.equals(".") || id.equals("..")) {
+                if (id.equals(".") || id.equals("..") || id.contains("/") || id.contains("\\")) {
                     return "cannot name a directory";
                 }
                 return id.length() > MAX_APPLICATION_ID_LENGTH ? "has " + id.length() + " characters" : null;
@@ -47,18 +46,8 @@ final class StreamsConfigDef {
     private static final Rule REPLICATION_FACTOR =
             new Rule("-1 for the log's own default, or a whole number from 1", value -> {
                 int factor = (Integer) value;
-                return factor == -1 || factor >= 1 ? null : "is no number of replicas";
+                return factor == -1 || factor >= 1 ? null : "is not a valid replica count";
             });
-
-    private static final Rule GUARANTEE = new Rule(
-            StreamsConfig.EXACTLY_ONCE_V2,
-            value -> value.equals(StreamsConfig.EXACTLY_ONCE_V2) ? null : "is not how this engine works");
-
-    private static final Presence GUARANTEE_PRESENCE = new Presence(
-            false,
-            StreamsConfig.EXACTLY_ONCE_V2,
-            "Nothing is lost by leaving it out: exactly-once keeps every record that at-least-once keeps, and counts none"
-                    + " twice; results appear within " + StreamsConfig.COMMIT_INTERVAL_MS_CONFIG + ".");
 
     private static final List<Setting> GENERAL = List.of(
             new Setting(
@@ -67,62 +56,89 @@ final class StreamsConfigDef {
                     Presence.required("Name the application, for example word-count."),
                     HIGH,
                     APPLICATION_ID,
-                    "Names the application: its group, its internal topics, its transactions and its state."),
+                    "Identifies the application. It is the consumer group id and the prefix of internal "
+                            + "topics and transactional ids."),
             new Setting(
                     StreamsConfig.BOOTSTRAP_SERVERS_CONFIG,
                     LIST,
-                    Presence.required("A log on this machine is embedded:./data."),
+                    Presence.required("For a local log, use embedded:./data."),
                     HIGH,
                     ADDRESS,
-                    "Where the log is."),
+                    "The log: a local directory, process memory, or Kafka brokers. Broker addresses are "
+                            + "checked when the application starts."),
             new Setting(
                     StreamsConfig.CLIENT_ID_CONFIG,
                     STRING,
                     new Presence(false, "", "Leave it out to take the application's id."),
                     MEDIUM,
                     Rule.any("any text"),
-                    "Starts the names of threads and metrics; empty for the application's id."),
+                    "The prefix of thread names and client ids. If empty, the application id is used."),
             new Setting(
                     StreamsConfig.NUM_STREAM_THREADS_CONFIG,
                     INT,
                     Presence.defaultsTo(1),
                     MEDIUM,
                     Rule.atLeast(1, ""),
-                    "How many workers this instance runs."),
+                    "The number of worker threads in this instance."),
             Setting.ms(
                     StreamsConfig.COMMIT_INTERVAL_MS_CONFIG,
                     100,
                     0,
                     LOW,
-                    "How long a task collects work before it commits; 0: one record."),
+                    "The time from a transaction's first record to its commit. Up to 100, a worker that has "
+                            + "caught up commits earlier."),
             classes(
                     StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG,
                     Serde.class,
-                    "Serde of keys where a program names none."),
+                    "The key serde of operators that have none."),
             classes(
                     StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG,
                     Serde.class,
-                    "Serde of values where a program names none."),
-            ofLists(CommonClientConfigs.DEFAULT_LIST_KEY_SERDE_TYPE_CLASS, List.class, "Class of keys that are lists."),
-            ofLists(CommonClientConfigs.DEFAULT_LIST_KEY_SERDE_INNER_CLASS, Serde.class, "Serde of what they hold."),
-            ofLists(
+                    "The value serde of operators that have none."),
+            listSerde(
+                    CommonClientConfigs.DEFAULT_LIST_KEY_SERDE_TYPE_CLASS,
+                    List.class,
+                    "The list class, if the default key serde is a ListSerde."),
+            listSerde(
+                    CommonClientConfigs.DEFAULT_LIST_KEY_SERDE_INNER_CLASS,
+                    Serde.class,
+                    "The element serde of that ListSerde."),
+            listSerde(
                     CommonClientConfigs.DEFAULT_LIST_VALUE_SERDE_TYPE_CLASS,
                     List.class,
-                    "Class of values that are lists."),
-            ofLists(CommonClientConfigs.DEFAULT_LIST_VALUE_SERDE_INNER_CLASS, Serde.class, "Serde of what they hold."),
+                    "The list class, if the default value serde is a ListSerde."),
+            listSerde(
+                    CommonClientConfigs.DEFAULT_LIST_VALUE_SERDE_INNER_CLASS,
+                    Serde.class,
+                    "The element serde of that ListSerde."),
+            new Setting(
+                    WINDOWED_INNER_SERDE,
+                    STRING,
+                    Presence.optional("Only windowed serdes read it."),
+                    LOW,
+                    Rule.any("a class name"),
+                    "Deprecated. The key serde inside a default windowed serde."),
+            new Setting(
+                    TimeWindowedDeserializer.WINDOW_SIZE_MS_CONFIG,
+                    LONG,
+                    Presence.optional("Only windowed serdes read it."),
+                    LOW,
+                    Rule.any("a whole number, in milliseconds"),
+                    "The window size of a default time-windowed serde."),
             new Setting(
                     StreamsConfig.DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_CONFIG,
                     CLASS,
                     Presence.defaultsTo(FailOnInvalidTimestamp.class),
                     MEDIUM,
                     Rule.classThatIs(TimestampExtractor.class),
-                    "Timestamp extractor of sources for which a program names none."),
+                    "The timestamp extractor of sources that have none."),
             Setting.ms(
                     StreamsConfig.MAX_TASK_IDLE_MS_CONFIG,
                     0,
                     -1,
                     MEDIUM,
-                    "How long a task waits for input partitions that have run dry; 0: for what the log has; -1: not at all."),
+                    "How long a task waits for an empty input partition, to process in timestamp order. 0 "
+                            + "waits only for records already in the log; -1 never waits."),
             new Setting(
                     StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG,
                     INT,
@@ -136,21 +152,21 @@ final class StreamsConfigDef {
                     300_000,
                     0,
                     MEDIUM,
-                    "How long a task may repeat failed calls without progress; 0: not at all."),
+                    "How long a task retries failed calls without committing. 0 disables retries."),
             new Setting(
                     StreamsConfig.PROCESSING_GUARANTEE_CONFIG,
                     STRING,
-                    GUARANTEE_PRESENCE,
+                    Presence.defaultsTo(StreamsConfig.EXACTLY_ONCE_V2),
                     MEDIUM,
-                    GUARANTEE,
-                    "How often a record counts: exactly once."),
+                    Rule.oneOf(StreamsConfig.EXACTLY_ONCE_V2, StreamsConfig.AT_LEAST_ONCE),
+                    "Processing is exactly-once with either value; at_least_once logs a warning."),
             new Setting(
                     StreamsConfig.REPLICATION_FACTOR_CONFIG,
                     INT,
                     Presence.defaultsTo(-1),
                     MEDIUM,
                     REPLICATION_FACTOR,
-                    "Replicas of internal topics; -1: the log's default."),
+                    "The replication factor of internal topics."),
             Setting.ms(
                     StreamsConfig.RETRY_BACKOFF_MS_CONFIG,
                     100,
@@ -163,54 +179,75 @@ final class StreamsConfigDef {
                     Presence.defaultsTo(40_000),
                     LOW,
                     Rule.atLeast(0, "milliseconds"),
-                    "How long to wait for the answer to one call."),
+                    "How long to wait for the response to a request."),
             Setting.ms(
                     StreamsConfig.LOG_SUMMARY_INTERVAL_MS_CONFIG,
                     120_000,
                     -1,
                     LOW,
-                    "Time between two log lines that sum up a worker's work; -1: none."),
-            new Setting(
-                    StreamsConfig.EMBEDDED_FLUSH_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.EMBEDDED_FLUSH_SYNC),
-                    MEDIUM,
-                    Rule.oneOf(StreamsConfig.EMBEDDED_FLUSH_SYNC, StreamsConfig.EMBEDDED_FLUSH_OS),
-                    "When the embedded log's commit counts as durable: on the disk, or with the operating system."),
-            Setting.flag(
-                    StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG,
-                    true,
-                    LOW,
-                    "Whether the embedded log makes topics that a program names and nobody created."),
-            new Setting(
-                    StreamsConfig.EMBEDDED_DEFAULT_PARTITIONS_CONFIG,
-                    INT,
-                    Presence.defaultsTo(1),
-                    LOW,
-                    Rule.atLeast(1, "partitions"),
-                    "Partitions of topics that are made in this way."),
+                    "The interval of each worker's summary in the log. -1 disables it."),
             new Setting(
                     AbstractConfig.CONFIG_PROVIDERS_CONFIG,
                     LIST,
                     Presence.defaultsTo(List.of()),
                     LOW,
                     Rule.any("names of configuration providers"),
-                    "Who puts in values that stand elsewhere, such as passwords."));
+                    "Kafka config providers, which resolve variables such as passwords in other settings."));
 
-    private static final List<Setting> SETTINGS = Stream.of(
-                    GENERAL,
-                    StoreSettings.SETTINGS,
-                    EventTimeSettings.SETTINGS,
-                    TopologySettings.SETTINGS,
-                    ClusterSettings.SETTINGS,
-                    ErrorSettings.SETTINGS,
-                    MetricSettings.SETTINGS,
-                    QuerySettings.SETTINGS)
-            .flatMap(List::stream)
-            .toList();
+    private static final List<Setting> EMBEDDED = List.of(
+            new Setting(
+                    StreamsConfig.EMBEDDED_FLUSH_CONFIG,
+                    STRING,
+                    Presence.defaultsTo(StreamsConfig.EMBEDDED_FLUSH_SYNC),
+                    MEDIUM,
+                    Rule.oneOf(StreamsConfig.EMBEDDED_FLUSH_SYNC, StreamsConfig.EMBEDDED_FLUSH_OS),
+                    "With sync, a commit survives a power loss. With os, it survives only a crash of the "
+                            + "process."),
+            Setting.flag(
+                    StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG,
+                    true,
+                    LOW,
+                    "Whether missing output topics are created."),
+            new Setting(
+                    StreamsConfig.EMBEDDED_DEFAULT_PARTITIONS_CONFIG,
+                    INT,
+                    Presence.defaultsTo(1),
+                    LOW,
+                    Rule.atLeast(1, "partitions"),
+                    "The partition count of automatically created topics."),
+            new Setting(
+                    "embedded.tail.cache.bytes",
+                    LONG,
+                    Presence.defaultsTo(64L << 20),
+                    LOW,
+                    Rule.atLeast(0, "bytes"),
+                    "Memory for the newest records, which readers then get without disk access."),
+            Setting.ms(
+                    "embedded.transaction.max.timeout.ms",
+                    900_000,
+                    1,
+                    LOW,
+                    "The longest transaction timeout that a producer may request."));
+
+    /** The settings by subject, in the order of the reference. */
+    static final ImmutableMap<String, List<Setting>> GROUPS = ImmutableMap.<String, List<Setting>>builder()
+            .put("Application", GENERAL)
+            .put("State stores", StoreSettings.SETTINGS)
+            .put("Event time", EventTimeSettings.SETTINGS)
+            .put("Topology", TopologySettings.SETTINGS)
+            .put("Error handling", ErrorSettings.SETTINGS)
+            .put("Queries", QuerySettings.SETTINGS)
+            .put("Metrics", MetricSettings.SETTINGS)
+            .put("Embedded log", EMBEDDED)
+            .put("Kafka", ClusterSettings.CONNECTIONS)
+            .put("Task assignment", ClusterSettings.ASSIGNMENT)
+            .build();
+
+    private static final List<Setting> SETTINGS =
+            GROUPS.values().stream().flatMap(List::stream).toList();
 
     /** Settings that {@code Serdes.ListSerde} reads. */
-    private static Setting ofLists(String name, Class<?> type, String documentation) {
+    private static Setting listSerde(String name, Class<?> type, String documentation) {
         return new Setting(
                 name,
                 CLASS,
@@ -225,7 +262,7 @@ final class StreamsConfigDef {
         return new Setting(
                 name,
                 CLASS,
-                Presence.optional("Leave it out if the program names one wherever it needs it."),
+                Presence.optional("Leave it out if every operator has its own serdes."),
                 MEDIUM,
                 Rule.classThatIs(type),
                 documentation);
@@ -246,13 +283,11 @@ final class StreamsConfigDef {
         return SETTINGS.stream().map(Setting::name).collect(Collectors.toUnmodifiableSet());
     }
 
-    /**
-     * Validates each setting individually and returns the map unchanged.
-     *
-     * @throws ConfigException for the first that is wrong
-     */
-    static Map<?, ?> checked(Map<?, ?> settings) {
-        SETTINGS.forEach(setting -> setting.check(settings));
-        return settings;
+    static String documentation(String name) {
+        return SETTINGS.stream()
+                .filter(setting -> setting.name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .documentation();
     }
 }

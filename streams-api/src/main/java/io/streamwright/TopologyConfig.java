@@ -101,7 +101,7 @@ public final class TopologyConfig extends AbstractConfig {
         this.topologyName = topologyName;
         this.applicationConfigs = application;
         this.topologyOverrides = new Properties();
-        this.topologyOverrides.putAll(given);
+        this.topologyOverrides.putAll(RawSettings.of(given));
         this.overrides = overrides;
         this.eosEnabled = true;
         this.transactionalStateStoresEnabled = true;
@@ -130,7 +130,17 @@ public final class TopologyConfig extends AbstractConfig {
         if (!originals().containsKey(StoreSettings.DEFAULT_DSL_STORE)) {
             return Optional.empty();
         }
-        return Optional.of(storeType.equals(StoreSettings.IN_MEMORY) ? StoreType.IN_MEMORY : StoreType.ROCKS_DB);
+        return Optional.of(parseStoreType());
+    }
+
+    /**
+     * Returns the store type that {@code default.dsl.store} selects.
+     *
+     * @deprecated use {@link #resolveDslStoreSuppliers()}
+     */
+    @Deprecated
+    public StoreType parseStoreType() {
+        return storeType.equals(StoreSettings.IN_MEMORY) ? StoreType.IN_MEMORY : StoreType.ROCKS_DB;
     }
 
     /** Creates and configures the processor wrapper. */

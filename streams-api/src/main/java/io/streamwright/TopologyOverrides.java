@@ -19,7 +19,7 @@ record TopologyOverrides(Map<String, Object> settings) {
             StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG,
             StoreSettings.CACHE_MAX_BYTES_BUFFERING,
             StoreSettings.DEFAULT_DSL_STORE,
-            StreamsConfig.DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
+            ErrorSettings.DEFAULT_DESERIALIZATION_HANDLER,
             StreamsConfig.DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_CONFIG,
             StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
             StreamsConfig.DSL_STORE_FORMAT_CONFIG,
@@ -41,15 +41,15 @@ record TopologyOverrides(Map<String, Object> settings) {
         return DEFINITION;
     }
 
-    /** Picks out what a topology may have for itself; warns of the rest. */
+    /** Selects the overridable settings and warns about the others. */
     static TopologyOverrides in(Properties given) {
         Map<String, Object> own = new HashMap<>();
         Set<Object> others = new TreeSet<>();
-        given.forEach((name, value) -> {
-            if (name instanceof String text && NAMES.contains(text)) {
-                own.put(text, value);
+        RawSettings.of(given).forEach((name, value) -> {
+            if (NAMES.contains(name)) {
+                own.put(name, value);
             } else {
-                others.add(String.valueOf(name));
+                others.add(name);
             }
         });
         if (!others.isEmpty()) {

@@ -25,7 +25,7 @@ final class TopologySettings {
                     Presence.defaultsTo(StreamsConfig.NO_OPTIMIZATION),
                     MEDIUM,
                     OPTIMIZATIONS,
-                    "Which rewritings of the program are allowed."),
+                    "The optimizations to apply. Pass the settings to StreamsBuilder.build as well."),
             Setting.flag(
                     StreamsConfig.ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG,
                     false,
@@ -44,5 +44,5 @@ final class TopologySettings {
                     Presence.optional("Leave it out to leave processors as they are."),
                     LOW,
                     Rule.classThatIs(ProcessorWrapper.class),
-                    "Wraps the processors of the program."));
+                    "Wraps every processor of a topology that is built with a TopologyConfig."));
 }

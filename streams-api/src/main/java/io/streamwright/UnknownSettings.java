@@ -1,41 +1,24 @@
 package io.streamwright;
 
 import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.producer.ProducerConfig;
 
 /** Finds settings without effect, usually misspellings. Kafka client settings, prefixed or not, count as known. */
 final class UnknownSettings {
 
-    private static final List<String> PASSED_THROUGH = List.of(
-            StreamsConfig.CONSUMER_PREFIX,
-            StreamsConfig.MAIN_CONSUMER_PREFIX,
-            StreamsConfig.RESTORE_CONSUMER_PREFIX,
-            StreamsConfig.GLOBAL_CONSUMER_PREFIX,
-            StreamsConfig.PRODUCER_PREFIX,
-            StreamsConfig.ADMIN_CLIENT_PREFIX,
-            StreamsConfig.CLIENT_TAG_PREFIX,
-            StreamsConfig.TOPIC_PREFIX);
-
     /** Kafka Streams settings that are accepted but have no effect. */
-    private static final Set<String> OF_KAFKA_STREAMS = Set.of(
+    private static final Set<String> IGNORED = Set.of(
             "default.client.supplier",
             "enable.transactional.statestores",
             "group.protocol",
             "processing.exception.handler.global.enabled",
             "topology.description.push.enabled",
-            "upgrade.from",
-            "window.size.ms",
-            "windowed.inner.class.serde");
+            "upgrade.from");
 
     private final Set<String> known;
 
@@ -46,33 +29,25 @@ final class UnknownSettings {
     /** Returns one line about all settings without effect; empty if there are none. */
     Optional<String> describe(Map<String, ?> settings) {
         Set<String> unknown = new TreeSet<>(settings.keySet());
-        unknown.removeIf(name -> isRead(name, settings) || isPassedThrough(name) || isOfClients(name));
+        unknown.removeIf(name -> isRead(name, settings));
         return unknown.isEmpty()
                 ? Optional.empty()
-                : Optional.of("settings without effect here, but for what the program reads itself: "
+                : Optional.of("settings that only user code and client plugins can read: "
                         + unknown.stream().map(this::withHint).collect(Collectors.joining(", ")));
     }
 
     private boolean isRead(String name, Map<String, ?> settings) {
         String newerName = OlderNames.NEWER.get(name);
-        return known.contains(name)
-                && !OF_KAFKA_STREAMS.contains(name)
+        return (!SettingNames.isCustom(name)
+                        || name.startsWith("config.providers.")
+                        || name.startsWith("__emit.interval.ms."))
+                && !IGNORED.contains(name)
                 && (newerName == null || !settings.containsKey(newerName));
     }
 
-    private static boolean isPassedThrough(String name) {
-        return PASSED_THROUGH.stream().anyMatch(name::startsWith);
-    }
-
-    private static boolean isOfClients(String name) {
-        return Stream.of(ProducerConfig.configNames(), ConsumerConfig.configNames(), AdminClientConfig.configNames())
-                        .anyMatch(names -> names.contains(name))
-                && !OF_KAFKA_STREAMS.contains(name);
-    }
-
     private String withHint(String name) {
-        if (OF_KAFKA_STREAMS.contains(name)) {
-            return name + " (of Kafka Streams, does nothing here)";
+        if (IGNORED.contains(name)) {
+            return name + " (Kafka Streams setting without effect)";
         }
         if (OlderNames.NEWER.containsKey(name)) {
             return name + " (" + OlderNames.NEWER.get(name) + " is set)";

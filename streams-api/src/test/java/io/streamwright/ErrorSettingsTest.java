@@ -220,12 +220,14 @@ final class ErrorSettingsTest {
     void newerNameOfAHandler_goesBeforeTheOlder() {
         // when
         StreamsConfig config = config(Map.of(
-                StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG, LogAndFailExceptionHandler.class,
-                StreamsConfig.DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
-                        LogAndContinueExceptionHandler.class,
-                StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG, ResumingProduction.class,
-                StreamsConfig.DEFAULT_PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG,
-                        DefaultProductionExceptionHandler.class));
+                StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
+                LogAndFailExceptionHandler.class,
+                "default.deserialization.exception.handler",
+                LogAndContinueExceptionHandler.class,
+                StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG,
+                ResumingProduction.class,
+                "default.production.exception.handler",
+                DefaultProductionExceptionHandler.class));
         // then
         assertThat(config.deserializationExceptionHandler()).isInstanceOf(LogAndFailExceptionHandler.class);
         assertThat(config.productionExceptionHandler()).isInstanceOf(ResumingProduction.class);

@@ -19,8 +19,7 @@ final class SettingsTableTest {
             org.apache.kafka.streams.StreamsConfig.configDef().configKeys();
 
     /** Not there: what they would set is not there either. */
-    private static final Set<String> LEFT_OUT =
-            Set.of("default.client.supplier", "upgrade.from", "window.size.ms", "windowed.inner.class.serde");
+    private static final Set<String> LEFT_OUT = Set.of("default.client.supplier", "upgrade.from");
 
     /** Have another default here. */
     private static final Set<String> OTHER_DEFAULT = Set.of(

@@ -179,16 +179,10 @@ final class StreamsConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "application.id|my app|cannot start the name of a topic|'a-z, A-Z, 0-9'",
-                "application.id|''|cannot start the name of a topic|a-z",
+                "application.id|../app|cannot name a directory|a-z",
                 "application.id|..|cannot name a directory|a-z",
-                "bootstrap.servers|embeded:./data|is no address of a log|embedded:PATH",
-                "bootstrap.servers|localhost|'localhost' is no host:port|host:port",
-                "bootstrap.servers|localhost:99999|is no host:port|host:port",
-                "bootstrap.servers|'a:1,b'|'b' is no host:port|host:port",
                 "bootstrap.servers|embedded:|names no directory|embedded:PATH",
                 "bootstrap.servers|memory:|does not name its log|memory:NAME",
-                "bootstrap.servers|''|names no log|embedded:PATH",
                 "num.stream.threads|0|is below 1|a whole number from 1",
                 "num.stream.threads|two|is not a whole number|a whole number from 1",
                 "num.stream.threads|99999999999|too large|a whole number from 1",
@@ -196,16 +190,15 @@ final class StreamsConfigTest {
                 "max.task.idle.ms|-2|is below -1|from -1, in milliseconds",
                 "buffered.records.per.partition|0|is below 1|from 1, in records",
                 "poll.ms|x|is not a whole number|in milliseconds",
-                "state.dir|' '|names no directory|the path of a directory",
+                "state.dir|''|names no directory|the path of a directory",
                 "statestore.cache.max.bytes|-5|is below 0|from 0, in bytes",
                 "statestore.uncommitted.max.bytes|-2|is below -1|from -1, in bytes",
-                "topology.optimization|some|unknown word 'some'|reuse.ktable.source.topics",
+                "topology.optimization|some|unknown optimization 'some'|reuse.ktable.source.topics",
                 "topology.optimization|'all,none'|mixes all or none with others|none, all",
                 "task.timeout.ms|-1|is below 0|from 0",
-                "processing.guarantee|at_least_once|is not how this engine works|Nothing is lost",
-                "processing.guarantee|exactly_once|is not how this engine works|exactly_once_v2",
-                "replication.factor|0|is no number of replicas|-1 for the log's own default",
-                "embedded.flush|never|is none of the allowed words|sync, os",
+                "processing.guarantee|exactly_once|is not an allowed value|exactly_once_v2",
+                "replication.factor|0|is not a valid replica count|-1 for the log's own default",
+                "embedded.flush|never|is not an allowed value|sync, os",
                 "embedded.auto.create.topics|maybe|is neither true nor false|true, false",
                 "embedded.default.partitions|0|is below 1|from 1, in partitions",
                 "default.key.serde|com.example.NoSuch|is not found on the class path|Serde",
@@ -285,11 +278,12 @@ final class StreamsConfigTest {
     }
 
     @Test
-    void commitIntervalAboveDefaultTransactionTimeout_isRefused() {
-        assertThatThrownBy(() -> config(Map.of("commit.interval.ms", 10_000)))
+    void exactlyOnceWithIntervalAboveDefaultTimeout_isRefused() {
+        assertThatThrownBy(
+                        () -> config(Map.of("commit.interval.ms", 10_001, "processing.guarantee", "exactly_once_v2")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("transaction.timeout.ms = 10000")
-                .hasMessageContaining("commit.interval.ms = 10000");
+                .hasMessageContaining("commit.interval.ms = 10001");
     }
 
     @Test

@@ -50,14 +50,14 @@ final class UnknownSettingsTest {
     @Test
     void settingsOfTheProgramsOwn_areNamedWithoutHint() {
         assertThat(unknown.describe(Map.of("warehouse.url", "x")))
-                .hasValue("settings without effect here, but for what the program reads itself: warehouse.url");
+                .hasValue("settings that only user code and client plugins can read: warehouse.url");
     }
 
     @Test
     void settingOfKafkaStreamsWithoutEffect_isNamedAsSuch() {
-        assertThat(unknown.describe(Map.of("window.size.ms", 1)))
+        assertThat(unknown.describe(Map.of("upgrade.from", 1)))
                 .hasValueSatisfying(
-                        line -> assertThat(line).endsWith("window.size.ms (of Kafka Streams, does nothing here)"));
+                        line -> assertThat(line).endsWith("upgrade.from (Kafka Streams setting without effect)"));
     }
 
     @ParameterizedTest
@@ -90,6 +90,6 @@ final class UnknownSettingsTest {
         String named = line.substring(line.indexOf(": ") + 2);
         assertThat(Stream.of(named.split(", (?=[a-z._]+ \\()", -1)))
                 .allSatisfy(
-                        part -> assertThat(part).matches(".*\\((of Kafka Streams, does nothing here|\\S+ is set)\\)"));
+                        part -> assertThat(part).matches(".*\\((Kafka Streams setting without effect|\\S+ is set)\\)"));
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.kstream;
 
+import io.streamwright.ClassLoading;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
@@ -8,50 +9,54 @@ import org.jspecify.annotations.Nullable;
 /** Resolves the inner serializer or deserializer of a windowed serde. */
 final class InnerSerde {
 
+    private static final String LEGACY_SETTING = "windowed.inner.class.serde";
+
     private InnerSerde() {}
 
     /**
      * Returns {@code given} or, if that is null, an instance of the configured class.
      *
-     * @param setting the name of a setting whose value is a class or class name
+     * @param preferred the name of a setting whose value is a class or class name
      * @param type the serializer or deserializer interface
-     * @throws ConfigException if neither is present, they conflict, or the class cannot be instantiated
+     * @throws IllegalArgumentException if neither is present, or they conflict
+     * @throws ConfigException if the class cannot be instantiated
      */
     @SuppressWarnings("unchecked") // the configuration determines the key type
-    static <T> T configured(Map<String, ?> configs, String setting, Class<? super T> type, @Nullable T given) {
+    static <T> T configured(Map<String, ?> configs, String preferred, Class<? super T> type, @Nullable T given) {
+        String setting = configs.get(preferred) == null ? LEGACY_SETTING : preferred;
         Object value = configs.get(setting);
         if (value == null) {
             if (given == null) {
-                throw new ConfigException("a windowed " + type.getSimpleName()
-                        + " needs one for the keys: give it to the constructor, or set " + setting);
+                throw new IllegalArgumentException("the inner " + type.getSimpleName()
+                        + " is missing: pass it to the constructor, or set " + preferred);
             }
             return given;
         }
-        String className = value instanceof Class<?> named ? named.getName() : value.toString();
-        Object made = made(setting, className);
-        if (made instanceof Serde<?> serde) {
-            made = type.isInstance(serde.serializer()) ? serde.serializer() : serde.deserializer();
+        String className = value instanceof Class<?> named
+                ? named.getName()
+                : value.toString().trim();
+        Object instance = instantiate(setting, value, className);
+        if (instance instanceof Serde<?> serde) {
+            instance = type.isInstance(serde.serializer()) ? serde.serializer() : serde.deserializer();
         }
-        if (!type.isInstance(made)) {
-            throw new ConfigException(setting, className, "it is no " + type.getName() + " and no serde");
+        if (!type.isInstance(instance)) {
+            throw new ConfigException(setting, className, "it is neither a " + type.getName() + " nor a Serde");
         }
-        if (given != null && !given.getClass().equals(made.getClass())) {
-            throw new ConfigException(
-                    setting,
-                    className,
-                    "the constructor was given a " + given.getClass().getName() + ": leave one out");
+        if (given != null && !given.getClass().equals(instance.getClass())) {
+            throw new IllegalArgumentException(setting + " is " + className + ", but the constructor was given a "
+                    + given.getClass().getName() + ": leave one out");
         }
-        return given != null ? given : (T) made;
+        return given != null ? given : (T) instance;
     }
 
-    private static Object made(String setting, String className) {
+    private static Object instantiate(String setting, Object value, String className) {
         try {
-            ClassLoader loader = Thread.currentThread().getContextClassLoader();
-            return Class.forName(className, true, loader != null ? loader : InnerSerde.class.getClassLoader())
-                    .getDeclaredConstructor()
-                    .newInstance();
+            Class<?> type = value instanceof Class<?> given
+                    ? given
+                    : Class.forName(className, true, ClassLoading.currentLoader());
+            return type.getDeclaredConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
-            ConfigException failed = new ConfigException(setting, className, "cannot be made: " + e);
+            ConfigException failed = new ConfigException(setting, className, "cannot be instantiated: " + e);
             failed.initCause(e);
             throw failed;
         }

@@ -37,7 +37,8 @@ public class SessionWindowedDeserializer<T> implements Deserializer<Windowed<T>>
     /**
      * Configures the inner deserializer, creating it unless it was passed to the constructor.
      *
-     * @throws ConfigException if a required value is missing, is invalid or conflicts with a constructor argument
+     * @throws IllegalArgumentException if a required value is missing or conflicts with a constructor argument
+     * @throws ConfigException if the configured class cannot be instantiated
      */
     @Override
     public void configure(Map<String, ?> configs, boolean isKey) {
@@ -81,7 +82,7 @@ public class SessionWindowedDeserializer<T> implements Deserializer<Windowed<T>>
 
     private Deserializer<T> inner() {
         return Objects.requireNonNull(
-                inner, "a deserializer of keys in sessions needs one for the keys: give it one, or configure it");
+                inner, "the inner deserializer is missing: pass it to the constructor, or call configure");
     }
 
     @Override

@@ -33,7 +33,8 @@ public class SessionWindowedSerializer<T> implements WindowedSerializer<T> {
     /**
      * Configures the inner serializer, creating it unless it was passed to the constructor.
      *
-     * @throws ConfigException if a required value is missing, is invalid or conflicts with a constructor argument
+     * @throws IllegalArgumentException if a required value is missing or conflicts with a constructor argument
+     * @throws ConfigException if the configured class cannot be instantiated
      */
     @Override
     public void configure(Map<String, ?> configs, boolean isKey) {
@@ -73,7 +74,7 @@ public class SessionWindowedSerializer<T> implements WindowedSerializer<T> {
 
     private Serializer<T> inner() {
         return Objects.requireNonNull(
-                inner, "a serializer of keys in sessions needs one for the keys: give it one, or configure it");
+                inner, "the inner serializer is missing: pass it to the constructor, or call configure");
     }
 
     @Override

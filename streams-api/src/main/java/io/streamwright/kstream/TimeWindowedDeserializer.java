@@ -52,7 +52,8 @@ public class TimeWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
     /**
      * Reads the inner deserializer and window size from the configuration, unless they were passed to the constructor.
      *
-     * @throws ConfigException if a required value is missing, is invalid or conflicts with a constructor argument
+     * @throws IllegalArgumentException if a required value is missing or conflicts with a constructor argument
+     * @throws ConfigException if the configured class cannot be instantiated
      */
     @Override
     public void configure(Map<String, ?> configs, boolean isKey) {
@@ -60,14 +61,14 @@ public class TimeWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
         if (size != null) {
             Long configured = sizeOf(size);
             if (windowSize != null && !windowSize.equals(configured)) {
-                throw new ConfigException(
-                        WINDOW_SIZE_MS_CONFIG, size, "the constructor was given " + windowSize + ": leave one out");
+                throw new IllegalArgumentException(WINDOW_SIZE_MS_CONFIG + " is " + size
+                        + ", but the constructor was given " + windowSize + ": leave one out");
             }
             windowSize = configured;
         }
         if (windowSize == null) {
-            throw new ConfigException("a deserializer of windowed keys needs the size of the windows: give it to the "
-                    + "constructor, or set " + WINDOW_SIZE_MS_CONFIG);
+            throw new IllegalArgumentException(
+                    "the window size is missing: pass it to the constructor, or set " + WINDOW_SIZE_MS_CONFIG);
         }
         inner = InnerSerde.configured(configs, WINDOWED_INNER_DESERIALIZER_CLASS, Deserializer.class, inner);
         inner.configure(configs, isKey);
@@ -79,10 +80,7 @@ public class TimeWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
                     ? number.longValue()
                     : Long.parseLong(size.toString().trim());
         } catch (NumberFormatException e) {
-            ConfigException failed =
-                    new ConfigException(WINDOW_SIZE_MS_CONFIG, size, "it is no number of milliseconds");
-            failed.initCause(e);
-            throw failed;
+            throw new IllegalArgumentException(WINDOW_SIZE_MS_CONFIG + " is not a number: " + size, e);
         }
     }
 
@@ -104,7 +102,7 @@ public class TimeWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
         int length = Objects.requireNonNull(data).length - suffixBytes();
         if (length < 0) {
             throw new SerializationException("topic " + topic + " has a key of " + data.length
-                    + " bytes, which is too short for one in a window of time");
+                    + " bytes, which is too short for a time-windowed key");
         }
         return Arrays.copyOf(data, length);
     }
@@ -117,14 +115,13 @@ public class TimeWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
         byte[] bytes = Objects.requireNonNull(data);
         long start = ByteBuffer.wrap(bytes).getLong(bytes.length - suffixBytes());
         Long size = Objects.requireNonNull(
-                windowSize,
-                "a deserializer of windowed keys needs the size of the windows: give it one, or configure it");
+                windowSize, "the window size is missing: pass it to the constructor, or call configure");
         return new Windowed<>(key, TimeWindow.ofSize(start, size));
     }
 
     private Deserializer<T> inner() {
         return Objects.requireNonNull(
-                inner, "a deserializer of windowed keys needs one for the keys: give it one, or configure it");
+                inner, "the inner deserializer is missing: pass it to the constructor, or call configure");
     }
 
     @Override

@@ -83,37 +83,37 @@ final class WindowedSerdesTest {
     void c086_settingsThatLackSomething_areRefusedAtOnce() {
         assertThatThrownBy(
                         () -> new TimeWindowedDeserializer<>(new StringDeserializer(), null).configure(Map.of(), true))
-                .isInstanceOf(ConfigException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("window.size.ms");
         assertThatThrownBy(() -> new TimeWindowedDeserializer<String>().configure(Map.of("window.size.ms", 10), true))
-                .isInstanceOf(ConfigException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("windowed.inner.deserializer.class");
         assertThatThrownBy(() -> new TimeWindowedSerializer<String>().configure(Map.of(), true))
-                .isInstanceOf(ConfigException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("windowed.inner.serializer.class");
         assertThatThrownBy(() -> new TimeWindowedDeserializer<>(new StringDeserializer(), 10L)
                         .configure(Map.of("window.size.ms", "eleven"), true))
-                .isInstanceOf(ConfigException.class);
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void settingsThatSayOtherwiseThanTheConstructor_areRefused() {
         assertThatThrownBy(() -> new TimeWindowedDeserializer<>(new StringDeserializer(), 10L)
                         .configure(Map.of("window.size.ms", 11L), true))
-                .isInstanceOf(ConfigException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("leave one out");
         assertThatThrownBy(() -> new TimeWindowedSerializer<>(new StringSerializer())
                         .configure(Map.of("windowed.inner.serializer.class", IntegerSerializer.class), true))
-                .isInstanceOf(ConfigException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("leave one out");
         assertThatThrownBy(() -> new TimeWindowedSerializer<String>()
                         .configure(Map.of("windowed.inner.serializer.class", "java.lang.Object"), true))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("no serde");
+                .hasMessageContaining("nor a Serde");
         assertThatThrownBy(() -> new TimeWindowedSerializer<String>()
                         .configure(Map.of("windowed.inner.serializer.class", "no.such.Class"), true))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("cannot be made");
+                .hasMessageContaining("cannot be instantiated");
     }
 
     @Test
@@ -165,10 +165,10 @@ final class WindowedSerdesTest {
         assertThat(serde.deserializer().deserialize("topic", serde.serializer().serialize("topic", key)))
                 .isEqualTo(key);
         assertThatThrownBy(() -> new SessionWindowedDeserializer<String>().configure(Map.of(), true))
-                .isInstanceOf(ConfigException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("windowed.inner.deserializer.class");
         assertThatThrownBy(() -> new SessionWindowedSerializer<String>().configure(Map.of(), true))
-                .isInstanceOf(ConfigException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("windowed.inner.serializer.class");
     }
 }

@@ -1,5 +1,8 @@
 package io.streamwright.log;
 
+import io.streamwright.ClassLoading;
+import io.streamwright.RawSettings;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -10,7 +13,7 @@ public final class Logs {
     private static final LogProvider INSTALLED = new LogProvider() {
         @Override
         public boolean accepts(String address) {
-            return providerOf(address).isPresent();
+            return providerOf(address.trim()).isPresent();
         }
 
         @Override
@@ -34,28 +37,29 @@ public final class Logs {
      * @throws ConfigException if no provider accepts the address
      */
     public static LogClient open(String address, Map<String, ?> config) {
-        return providerOf(address)
+        String trimmed = address.trim();
+        LogProvider provider = providerOf(trimmed)
                 .orElseThrow(
                         () -> new ConfigException(
                                 "bootstrap.servers",
                                 address,
-                                "no log here has such an address; use embedded:PATH for a log in a directory, memory:NAME for one in memory, or host:port for Apache Kafka"))
-                .open(address, config);
+                                "expected embedded:PATH, memory:NAME, or a comma-separated list of host:port for Apache Kafka"));
+        return ClassLoading.call(() -> provider.open(trimmed, RawSettings.of(config)));
     }
 
     /** Returns whether a log may already exist at the address, without creating it or contacting any broker. */
     public static boolean mayExist(String address) {
-        return providerOf(address)
-                .filter(provider -> provider.mayExist(address))
+        return providerOf(address.trim())
+                .filter(provider -> provider.mayExist(address.trim()))
                 .isPresent();
     }
 
     private static Optional<LogProvider> providerOf(String address) {
-        for (LogProvider provider : ServiceLoader.load(LogProvider.class, Logs.class.getClassLoader())) {
-            if (provider.accepts(address)) {
-                return Optional.of(provider);
-            }
-        }
-        return Optional.empty();
+        List<LogProvider> providers = ClassLoading.providers(
+                LogProvider.class,
+                ServiceLoader.load(LogProvider.class, Logs.class.getClassLoader()),
+                "io.streamwright.log.embedded.EmbeddedLogProvider",
+                "io.streamwright.log.kafka.KafkaLogProvider");
+        return providers.stream().filter(provider -> provider.accepts(address)).findFirst();
     }
 }

@@ -66,6 +66,7 @@ public final class ApplicationReset {
             Optional<Set<String>> inputTopics,
             StartingPoint from,
             Optional<Set<String>> internalTopics) {
+        settings.checkApplicationId();
         this.settings = settings;
         this.inputTopics = inputTopics.map(Set::copyOf);
         this.from = from;

@@ -40,14 +40,26 @@ class AssignmentConfigsTest {
     @Test
     void settings_areRead() {
         AssignmentConfigs configs = AssignmentConfigs.of(config(Map.of(
-                StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, "7",
-                StreamsConfig.MAX_WARMUP_REPLICAS_CONFIG, "3",
-                StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, "2",
-                StreamsConfig.PROBING_REBALANCE_INTERVAL_MS_CONFIG, "70000",
-                StreamsConfig.RACK_AWARE_ASSIGNMENT_TAGS_CONFIG, "zone,cluster",
-                StreamsConfig.RACK_AWARE_ASSIGNMENT_TRAFFIC_COST_CONFIG, "5",
-                StreamsConfig.RACK_AWARE_ASSIGNMENT_NON_OVERLAP_COST_CONFIG, "6",
-                StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_CONFIG, "min_traffic")));
+                StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG,
+                "7",
+                StreamsConfig.MAX_WARMUP_REPLICAS_CONFIG,
+                "3",
+                StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG,
+                "2",
+                StreamsConfig.PROBING_REBALANCE_INTERVAL_MS_CONFIG,
+                "70000",
+                StreamsConfig.RACK_AWARE_ASSIGNMENT_TAGS_CONFIG,
+                "zone,cluster",
+                "client.tag.zone",
+                "a",
+                "client.tag.cluster",
+                "b",
+                StreamsConfig.RACK_AWARE_ASSIGNMENT_TRAFFIC_COST_CONFIG,
+                "5",
+                StreamsConfig.RACK_AWARE_ASSIGNMENT_NON_OVERLAP_COST_CONFIG,
+                "6",
+                StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_CONFIG,
+                "min_traffic")));
 
         assertThat(configs)
                 .usingRecursiveComparison()

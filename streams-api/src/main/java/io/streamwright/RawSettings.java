@@ -1,0 +1,73 @@
+package io.streamwright;
+
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+
+/** Normalizes settings as users supply them. For internal use. */
+public final class RawSettings {
+    private RawSettings() {}
+
+    /**
+     * Returns a mutable copy that includes the defaults of a {@link Properties}. Values are trimmed, except those of
+     * custom settings, where a blank may be significant.
+     *
+     * @throws ConfigException if a key is not a string
+     */
+    public static Map<String, Object> of(Map<?, ?> given) {
+        Map<String, Object> settings = new HashMap<>();
+        given.forEach((key, value) -> {
+            if (!(key instanceof String name)) {
+                throw new ConfigException("the name of a setting must be a string, but found " + key);
+            }
+            settings.put(name, value instanceof String text && SettingNames.isDefined(name) ? text.trim() : value);
+        });
+        if (given instanceof Properties properties
+                && !settings.keySet().containsAll(Collections.list(properties.propertyNames()))) {
+            of(DefaultsReader.defaultsOf(properties)).forEach(settings::putIfAbsent);
+        }
+        return settings;
+    }
+
+    /**
+     * Takes the defaults of a {@link Properties} from its serialized form, whose last field they are. Its methods hide
+     * default values that are not strings, such as a serde class or a number.
+     */
+    private static final class DefaultsReader extends ObjectOutputStream {
+        private boolean started;
+        private Properties defaults = new Properties();
+
+        private DefaultsReader() throws IOException {
+            super(OutputStream.nullOutputStream());
+            enableReplaceObject(true);
+        }
+
+        static Properties defaultsOf(Properties properties) {
+            try (var reader = new DefaultsReader()) {
+                reader.writeObject(properties);
+                return reader.defaults;
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot read the default settings", e);
+            }
+        }
+
+        @Override
+        protected @Nullable Object replaceObject(Object object) {
+            if (!started) {
+                started = true;
+                return object;
+            }
+            if (object instanceof Properties nested) {
+                defaults = nested;
+            }
+            return null; // values need not be serializable
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.streamwright;
+
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+
+/** Tells the settings of this library and of Kafka's clients from custom ones. */
+final class SettingNames {
+    // These Kafka classes load their default classes by name when they are initialized.
+    static final Set<String> ADMIN = ClassLoading.call(() -> AdminClientConfig.configNames());
+    static final Set<String> CONSUMER = ClassLoading.call(() -> ConsumerConfig.configNames());
+    static final Set<String> PRODUCER = ClassLoading.call(() -> ProducerConfig.configNames());
+
+    private static final Set<String> STREAMS = StreamsConfigDef.names();
+    private static final List<String> CLIENT_PREFIXES = List.of(
+            StreamsConfig.CONSUMER_PREFIX,
+            StreamsConfig.MAIN_CONSUMER_PREFIX,
+            StreamsConfig.RESTORE_CONSUMER_PREFIX,
+            StreamsConfig.GLOBAL_CONSUMER_PREFIX,
+            StreamsConfig.PRODUCER_PREFIX,
+            StreamsConfig.ADMIN_CLIENT_PREFIX);
+
+    private SettingNames() {}
+
+    /** Returns whether this library or Kafka defines the setting, which may have a prefix. */
+    static boolean isDefined(String name) {
+        return STREAMS.contains(name)
+                || name.startsWith(StreamsConfig.TOPIC_PREFIX)
+                || name.startsWith(StreamsConfig.CLIENT_TAG_PREFIX)
+                || isClientSetting(name)
+                || CLIENT_PREFIXES.stream()
+                        .anyMatch(
+                                prefix -> name.startsWith(prefix) && isClientSetting(name.substring(prefix.length())));
+    }
+
+    /** Returns whether the setting is neither defined nor addressed to one kind of client. */
+    static boolean isCustom(String name) {
+        return !isDefined(name) && CLIENT_PREFIXES.stream().noneMatch(name::startsWith);
+    }
+
+    private static boolean isClientSetting(String name) {
+        return ADMIN.contains(name) || CONSUMER.contains(name) || PRODUCER.contains(name);
+    }
+}
