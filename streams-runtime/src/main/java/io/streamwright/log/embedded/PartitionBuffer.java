@@ -32,12 +32,12 @@ final class PartitionBuffer {
         this.fullBytes = Math.min(BATCH_BYTES, limit.maxBytes());
     }
 
-    /** Returns whether the topic was deleted or recreated, or has another size limit. */
+    /** Returns whether the topic now has another size limit. */
     boolean isStale(PublishedTopics topics) {
         return topics.find(partition.topic())
-                .map(topic -> topic.views().get(0).key().topicId() != key.topicId()
-                        || !RecordLimit.of(topic.spec()).equals(limit))
-                .orElse(true);
+                .map(topic -> topic.views().get(0).key().topicId() == key.topicId()
+                        && !RecordLimit.of(topic.spec()).equals(limit))
+                .orElse(false);
     }
 
     PartitionKey key() {

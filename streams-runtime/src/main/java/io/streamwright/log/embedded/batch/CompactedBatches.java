@@ -28,16 +28,16 @@ public final class CompactedBatches {
     /** Adds the surviving records of the next batch, which may be none. */
     public void add(RecordBatch source, List<LogRecord> records) {
         long sourceMs = source.appendedAtMs();
-        if (builder.isEmpty()) {
-            appendedAtMs = sourceMs;
+        if (!builder.isEmpty() && sourceMs / periodMs != appendedAtMs / periodMs) {
+            seal(source.baseOffset());
         }
+        // Removed records count too, or expiry would move the log start offset past readers that are not late.
+        appendedAtMs = builder.isEmpty() ? sourceMs : Math.max(appendedAtMs, sourceMs);
         for (LogRecord record : records) {
-            if (builder.sizeBytes() >= BATCH_BYTES || sourceMs / periodMs != appendedAtMs / periodMs) {
+            if (builder.sizeBytes() >= BATCH_BYTES) {
                 seal(record.offset());
-                appendedAtMs = sourceMs;
             }
             builder.addCompacted(record, baseOffset);
-            appendedAtMs = Math.max(appendedAtMs, sourceMs);
         }
     }
 

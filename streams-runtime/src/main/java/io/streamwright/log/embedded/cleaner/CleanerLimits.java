@@ -8,5 +8,5 @@ package io.streamwright.log.embedded.cleaner;
  */
 public record CleanerLimits(long chunkBytes, long offsetMapBytes) {
     public static final CleanerLimits DEFAULT =
-            new CleanerLimits(1 << 20, Math.min(128L << 20, Runtime.getRuntime().maxMemory() / 32));
+            new CleanerLimits(1 << 20, Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 16));
 }

@@ -142,11 +142,13 @@ public final class LogCleaner {
 
     private static void measure(CleaningPass pass) {
         long bytes = 0;
+        long cleanBytes = 0;
         for (RecordBatch batch : pass.batches(pass.startOffset(), pass.visible().endOffset())) {
             bytes += batch.sizeBytes();
+            cleanBytes += batch.baseOffset() < pass.checkpoint().cleanOffset() ? batch.sizeBytes() : 0;
         }
         pass.apply(new CleanPartition.Advance(
-                pass.checkpoint().measured(pass.visible().usage().appendedBytes() - bytes)));
+                pass.checkpoint().measured(pass.visible().usage().appendedBytes() - bytes, cleanBytes)));
     }
 
     /** Starts no further work. A running pass ends when the log closes. */

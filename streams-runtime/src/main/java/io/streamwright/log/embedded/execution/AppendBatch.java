@@ -7,7 +7,7 @@ import io.streamwright.log.embedded.partition.PartitionState;
 import io.streamwright.log.embedded.protocol.PartitionId;
 import io.streamwright.log.embedded.storage.PartitionKey;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,9 @@ public record AppendBatch(WriterTransaction transaction, PartitionKey key, Recor
         PartitionId id = new PartitionId(key.topicId(), key.partition());
         HostedPartition partition = log.state().find(key);
         if (partition == null) {
-            return new UnknownTopicOrPartitionException("topic " + key.topic() + " was deleted");
+            // Not abortable: a task must check its stores again before it writes to a recreated changelog.
+            return new InvalidPidMappingException("topic " + key.topic() + " was deleted after writer "
+                    + transaction.transactionalId() + " had used it; open a new writer");
         }
         PartitionState state = partition.state();
         boolean listed = false;

@@ -38,13 +38,19 @@ public record CleanerCheckpoint(
                 tombstones);
     }
 
-    public CleanerCheckpoint measured(long exactRemovedBytes) {
-        return new CleanerCheckpoint(droppedOffset, exactRemovedBytes, true, cleanOffset, cleanBytes, tombstones);
+    public CleanerCheckpoint measured(long exactRemovedBytes, long exactCleanBytes) {
+        return new CleanerCheckpoint(droppedOffset, exactRemovedBytes, true, cleanOffset, exactCleanBytes, tombstones);
     }
 
+    /** Returns the checkpoint within a pass. The dirty bytes do not shrink, so an interrupted pass stays due. */
     public CleanerCheckpoint shrunkBy(long bytes) {
         return new CleanerCheckpoint(
-                droppedOffset, removedBytes + bytes, isMeasured, cleanOffset, cleanBytes, tombstones);
+                droppedOffset,
+                removedBytes + bytes,
+                isMeasured,
+                cleanOffset,
+                Math.max(0, cleanBytes - bytes),
+                tombstones);
     }
 
     public CleanerCheckpoint compacted(long offset, long bytes) {
