@@ -12,6 +12,7 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -36,6 +37,46 @@ interface TopicContract extends LogContractSteps {
                 .isInstanceOf(TopicExistsException.class)
                 .hasMessageContaining("words");
         assertThat(log().topics().describe("words").orElseThrow().partitions()).isEqualTo(2);
+    }
+
+    @Test
+    default void createIfMissing_leavesAnExistingTopicUnchanged() {
+        assertThat(log().topics().createIfMissing(new TopicSpec("other", 1, Map.of())))
+                .isTrue();
+        assertThat(log().topics().createIfMissing(new TopicSpec("other", 9, Map.of())))
+                .isFalse();
+        assertThat(log().topics().describe("other").orElseThrow().partitions()).isEqualTo(1);
+    }
+
+    @Test
+    default void alteredSettings_areValidatedAndDescribed() {
+        log().topics().create(new TopicSpec("other", 1, Map.of("retention.ms", "5", "segment.ms", "6")));
+
+        log().topics().alterConfig("other", Map.of("retention.bytes", "7"), Set.of("retention.ms"));
+
+        assertThatThrownBy(() -> log().topics().alterConfig("other", Map.of("retention.ms", "soon"), Set.of()))
+                .isInstanceOf(InvalidConfigurationException.class);
+        assertThatThrownBy(() -> log().topics().alterConfig("nowhere", Map.of(), Set.of()))
+                .isInstanceOf(UnknownTopicOrPartitionException.class);
+        assertThat(log().topics().describe("other").orElseThrow().config())
+                .isEqualTo(Map.of("segment.ms", "6", "retention.bytes", "7"));
+    }
+
+    @Test
+    default void openTransaction_isListedWithItsPartitions() {
+        TransactionalWriter writer = writer("w");
+        writer.begin();
+        appendSeveralBatches(writer, P0);
+
+        assertThat(log().topics().transactions())
+                .filteredOn(listed -> listed.transactionalId().equals("w"))
+                .singleElement()
+                .satisfies(listed -> {
+                    assertThat(listed.state()).isEqualTo("Ongoing");
+                    assertThat(listed.startTimeMs()).isPresent();
+                    assertThat(listed.partitions()).containsExactly(P0);
+                });
+        commit(writer);
     }
 
     @Test
