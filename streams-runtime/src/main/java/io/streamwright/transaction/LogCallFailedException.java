@@ -1,14 +1,12 @@
 package io.streamwright.transaction;
 
 import io.streamwright.errors.ErrorClassifier;
+import io.streamwright.loop.Causes;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps an exception from a log call or user code that fails the whole transaction rather than one record. */
 public final class LogCallFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-
-    /** Guards against cyclic cause chains. */
-    private static final int MAX_DEPTH = 50;
 
     private final LogCall call;
     private final RuntimeException failure;
@@ -41,14 +39,7 @@ public final class LogCallFailedException extends RuntimeException {
 
     /** Finds this exception in a cause chain, since user code may have wrapped it. Returns null if absent. */
     public static @Nullable LogCallFailedException in(Throwable error) {
-        Throwable cause = error;
-        for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
-            if (cause instanceof LogCallFailedException call) {
-                return call;
-            }
-            cause = cause.getCause();
-        }
-        return null;
+        return Causes.of(error, LogCallFailedException.class).findFirst().orElse(null);
     }
 
     LogCall call() {

@@ -1,8 +1,9 @@
 package io.streamwright.transaction;
 
+import com.google.common.collect.Maps;
+import io.streamwright.loop.Causes;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
@@ -20,8 +21,6 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Suggests fixes for non-retriable errors, for use in messages. */
 final class Remedy {
-    /** Guards against cyclic cause chains. */
-    private static final int MAX_DEPTH = 50;
 
     private static final Map<Class<? extends Throwable>, String> REMEDIES = new LinkedHashMap<>();
 
@@ -68,21 +67,10 @@ final class Remedy {
 
     /** Returns the remedy with a semicolon in front; empty if none is known. */
     static String of(Throwable error, String transactionalId) {
-        return find(error)
+        return Causes.of(error)
+                .flatMap(cause -> Maps.filterKeys(REMEDIES, type -> type.isInstance(cause)).values().stream())
+                .findFirst()
                 .map(remedy -> "; " + String.format(remedy, transactionalId))
                 .orElse("");
-    }
-
-    private static Optional<String> find(Throwable error) {
-        Throwable cause = error;
-        for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
-            for (Map.Entry<Class<? extends Throwable>, String> remedy : REMEDIES.entrySet()) {
-                if (remedy.getKey().isInstance(cause)) {
-                    return Optional.of(remedy.getValue());
-                }
-            }
-            cause = cause.getCause();
-        }
-        return Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.loop.Causes;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -21,10 +22,10 @@ final class KafkaFailures {
 
     /** Unwraps an exception from a future or a producer. */
     static RuntimeException of(Throwable thrown) {
-        Throwable failure = thrown;
-        while (isWrapper(failure) && failure.getCause() != null) {
-            failure = failure.getCause();
-        }
+        Throwable failure = Causes.of(thrown)
+                .filter(cause -> !isWrapper(cause) || cause.getCause() == null)
+                .findFirst()
+                .orElse(thrown);
         if (failure instanceof InterruptedException interrupt) {
             return new InterruptException(interrupt); // restores the interrupt status
         }

@@ -8,6 +8,7 @@ import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.input.RecordBytes;
@@ -17,6 +18,7 @@ import io.streamwright.task.output.Output;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -57,9 +59,6 @@ public final class RecordFaults {
     static final String ATTEMPT_HEADER = "__streamwright.errors.attempt";
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordFaults.class);
-
-    /** Guards against cyclic cause chains. */
-    private static final int MAX_DEPTH = 50;
 
     private final RecordHandlers handlers;
     private final Output output;
@@ -135,11 +134,13 @@ public final class RecordFaults {
         if (call != null) {
             throw call;
         }
-        RuntimeException own = ofTheTransaction(at, error);
-        if (own != null) {
-            throw LogCallFailedException.byTheProgram(own);
+        Optional<RuntimeException> categorized = Causes.of(error, RuntimeException.class)
+                .filter(cause -> hasOwnCategory(at, cause))
+                .findFirst();
+        if (categorized.isPresent()) {
+            throw LogCallFailedException.byTheProgram(categorized.get());
         }
-        if (isStoreBroken(error)) {
+        if (Causes.of(error).anyMatch(ProcessorStateException.class::isInstance)) {
             throw fail(FaultKind.PROCESSING, at, "its store is broken (" + error + ")", error, List.of());
         }
         if (record != null && error instanceof ClassCastException) {
@@ -164,18 +165,6 @@ public final class RecordFaults {
         }
     }
 
-    /** Returns the first error in the cause chain that the classifier treats as a transaction error, or null. */
-    private @Nullable RuntimeException ofTheTransaction(FaultContext at, Exception error) {
-        Throwable cause = error;
-        for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
-            if (cause instanceof RuntimeException candidate && hasOwnCategory(at, candidate)) {
-                return candidate;
-            }
-            cause = cause.getCause();
-        }
-        return null;
-    }
-
     private boolean hasOwnCategory(FaultContext at, RuntimeException error) {
         try {
             return handlers.classifier().ownCategory(error).isPresent();
@@ -184,17 +173,6 @@ public final class RecordFaults {
                     + handlers.classifier().getClass().getName();
             throw handlerThrew(FaultKind.PROCESSING, classifier, at, error, failure);
         }
-    }
-
-    private static boolean isStoreBroken(Exception error) {
-        Throwable cause = error;
-        for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
-            if (cause instanceof ProcessorStateException) {
-                return true;
-            }
-            cause = cause.getCause();
-        }
-        return false;
     }
 
     private static String wrongClass(Record<?, ?> record, Exception error) {

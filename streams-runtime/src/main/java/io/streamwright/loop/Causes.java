@@ -1,0 +1,22 @@
+package io.streamwright.loop;
+
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Searches the cause chain of an exception. */
+public final class Causes {
+    /** Guards against cyclic chains. */
+    private static final int MAX_DEPTH = 50;
+
+    private Causes() {}
+
+    /** Returns the error and its causes, outermost first. */
+    public static Stream<Throwable> of(Throwable error) {
+        return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_DEPTH);
+    }
+
+    /** Returns those of the error and its causes that have a type, outermost first. */
+    public static <T extends Throwable> Stream<T> of(Throwable error, Class<T> type) {
+        return of(error).filter(type::isInstance).map(type::cast);
+    }
+}
