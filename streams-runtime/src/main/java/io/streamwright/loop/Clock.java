@@ -1,5 +1,7 @@
 package io.streamwright.loop;
 
+import java.util.concurrent.TimeUnit;
+
 /** A source of time. Thread-safe. */
 public interface Clock {
 
@@ -8,6 +10,11 @@ public interface Clock {
 
     /** Returns monotonic nanoseconds since an arbitrary origin, for measuring durations. */
     long nanoTime();
+
+    /** Returns {@link #nanoTime} in milliseconds. */
+    default long monotonicMs() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime());
+    }
 
     /** Returns the system clock. */
     static Clock system() {

@@ -1,39 +1,145 @@
 package io.streamwright.runtime;
 
-import io.streamwright.runtime.global.GlobalReader;
+import io.streamwright.log.LogClient;
+import io.streamwright.loop.LastSteps;
+import io.streamwright.loop.LoopThread;
+import io.streamwright.runtime.reading.FollowerRetries;
 import io.streamwright.runtime.reading.RunLoop;
-import java.util.concurrent.TimeUnit;
+import io.streamwright.store.changelog.ChangelogFollower;
+import io.streamwright.store.changelog.RestoreTracker;
+import io.streamwright.task.GlobalTask;
+import io.streamwright.task.TaskEnvironment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 
 /**
- * Runs the reader of the global topics, and signals when tasks may start.
+ * Feeds global stores: restores them to the ends that their topics have at startup, and then follows the topics.
  *
  * <p>Confined to the global thread, except where noted.
  */
-final class GlobalLoop {
+final class GlobalLoop implements AutoCloseable {
+    /** The partitions of the stores that the follower does not have yet. Only the loop's thread may read their positions. */
+    private final Map<String, List<TopicPartition>> unopened = new LinkedHashMap<>();
+
+    private final GlobalTask task;
+    private final AppServices services;
+    private final WorkerSettings settings;
     private final String name;
-    private final GlobalReader reader;
-    private final WorkerSupport support;
     private final RunLoop loop;
+    private final RestoreTracker tracker;
+    private final FollowerRetries retries;
+    private final ChangelogFollower follower;
+    private boolean ready;
+    private boolean workersStarted;
+
     // Volatile: set by the closing thread.
     private volatile boolean closeRequested;
 
-    private boolean workersStarted;
-
-    GlobalLoop(String name, GlobalReader reader, WorkerSupport support) {
-        this.name = name;
-        this.reader = reader;
-        this.support = support;
-        this.loop = new RunLoop(name, LoopSupervisor.of(support));
+    /**
+     * Creates a loop, which sends no request before its first step.
+     *
+     * @param inputs all partitions of the topics, with the store that each feeds
+     */
+    GlobalLoop(Map<TopicPartition, String> inputs, GlobalTask task, LogClient log, AppServices services) {
+        inputs.forEach((partition, store) ->
+                unopened.computeIfAbsent(store, any -> new ArrayList<>()).add(partition));
+        List<String> topics = inputs.keySet().stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .sorted()
+                .toList();
+        this.task = task;
+        this.services = services;
+        this.settings = services.settings().workers();
+        this.name = settings.namePrefix() + "-global";
+        this.loop = new RunLoop(name, services.supervisor());
+        this.tracker = new RestoreTracker(services.restoreReports(), task.view());
+        this.retries = new FollowerRetries(() -> "global topics " + topics, settings.errors(), services.supervisor());
+        this.follower = new ChangelogFollower(
+                log, services.settings().applicationId(), ChangelogFollower.Role.GLOBAL, tracker, services.clock());
+        services.localTasks().opened(task);
+        services.supervisor().addInitialThread(name);
     }
 
-    String name() {
-        return name;
+    GlobalTask task() {
+        return task;
     }
 
-    /** Asks the loop to stop. Thread-safe. */
-    void requestClose() {
-        closeRequested = true;
-        reader.wakeup();
+    /**
+     * Starts the thread, which runs until a close is requested.
+     *
+     * @param startWorkers called once, when all global stores are restored
+     * @param abandonWorkers called instead if the loop ends before that
+     */
+    void start(Runnable startWorkers, Runnable abandonWorkers) {
+        Runnable step = () -> {
+            step(services.clock().monotonicMs());
+            if (ready && !workersStarted) {
+                services.supervisor().ready(name);
+                workersStarted = true;
+                startWorkers.run();
+            }
+        };
+        Runnable end = () -> {
+            try (this) {
+                if (!workersStarted) {
+                    abandonWorkers.run();
+                }
+            }
+        };
+        LoopThread.startLasting(name, () -> loop.run(() -> {}, () -> closeRequested, step, end));
+    }
+
+    /** Does a bounded amount of work, and returns whether there was any. */
+    boolean step(long nowMs) {
+        boolean worked = retries.attempt(this::follow, nowMs, settings.pollMs());
+        String phase = ready ? "FOLLOWING" : "RESTORING";
+        services.board().publish(TaskEnvironment.GLOBAL, task.status(retries.isStopped() ? "FAILED" : phase));
+        return worked;
+    }
+
+    private boolean follow() {
+        unopened.entrySet().removeIf(store -> {
+            follower.add(task.replica(store.getKey(), store.getValue()));
+            return true;
+        });
+        boolean worked = follower.step(Duration.ofMillis(settings.pollMs()));
+        worked |= task.step();
+        if (!ready && follower.isCaughtUp()) {
+            tracker.end();
+            task.caughtUp();
+            ready = true;
+        }
+        return worked;
+    }
+
+    /** Returns whether the stores are restored, so that tasks may start. */
+    boolean isReady() {
+        return ready;
+    }
+
+    /** Returns whether restoring waits for an open transaction. */
+    boolean isBlocked() {
+        return follower.waitingFor().isPresent();
+    }
+
+    /** Continues after a failure that was not retried, not before the given time. */
+    void resume(long notBeforeMs) {
+        retries.resume(notBeforeMs);
+    }
+
+    /** Drops the writes that a test made to the stores since the last step. */
+    void rollBack() {
+        task.rewind();
+    }
+
+    /** Returns the end of the backoff after a failure; a time in the past if there is none. */
+    long waitsUntilMs() {
+        return retries.waitsUntilMs();
     }
 
     /** Returns whether the calling thread is the loop's. Thread-safe. */
@@ -41,30 +147,16 @@ final class GlobalLoop {
         return loop.isCurrent();
     }
 
-    /**
-     * Runs until a close is requested. Never throws.
-     *
-     * @param whenReady called once, when all global stores are restored
-     * @param otherwise called instead if the loop stops before that
-     */
-    void run(Runnable whenReady, Runnable otherwise) {
-        loop.run(() -> {}, () -> closeRequested, () -> step(whenReady), () -> close(otherwise));
+    /** Asks the loop to end. Thread-safe. */
+    void requestClose() {
+        closeRequested = true;
+        retries.wakeup();
+        follower.wakeup();
     }
 
-    private void step(Runnable whenReady) {
-        reader.step(TimeUnit.NANOSECONDS.toMillis(support.clock().nanoTime()));
-        if (!workersStarted && reader.isReady()) {
-            support.lifecycle().ready(name);
-            workersStarted = true;
-            whenReady.run();
-        }
-    }
-
-    private void close(Runnable ifNeverReady) {
-        try (reader) {
-            if (!workersStarted) {
-                ifNeverReady.run();
-            }
-        }
+    /** Closes the processors and the reader. The stores can still be read. */
+    @Override
+    public void close() {
+        LastSteps.take(List.of(tracker::end, task::closeProcessors, follower::close));
     }
 }

@@ -1,54 +1,67 @@
 package io.streamwright.runtime;
 
 import com.google.common.base.Throwables;
+import io.streamwright.errors.StreamsUncaughtExceptionHandler;
+import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.StreamsApp.StateListener;
+import io.streamwright.runtime.reading.Supervisor;
+import io.streamwright.transaction.TransactionFailedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLoggerFactory;
 
 /**
- * The application's state machine, driven by the readiness and termination of its workers.
+ * The application's state machine, driven by the user's calls and by the reports of its threads.
  *
- * <p>Thread-safe. The listener is called outside the lock, in transition order, on a thread that caused a transition.
+ * <p>Thread-safe. User code and the running application are called outside the lock. The listener is called in
+ * transition order, on a thread that caused a transition.
  */
-final class Lifecycle {
+final class Lifecycle implements Supervisor {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
-    private static final String GROUP = "the group's decision";
-
     private final String applicationId;
-    private final Runnable release;
-    private final Runnable onChange;
+    private final StatusBoard board;
+    private final Cleanup cleanup;
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Queue<Change> changes = new ArrayDeque<>();
-    /** Names of workers, and ids of tasks that move, that the application waits for; also {@link #GROUP}. */
     private final Set<String> notReady = new HashSet<>();
+    private final Set<String> threads = new HashSet<>();
+    private final Set<Thread> inHandler = ConcurrentHashMap.newKeySet();
 
-    private final Set<String> running = new HashSet<>();
     private State state = State.CREATED;
     private @Nullable StateListener listener;
     private @Nullable Throwable failure;
-    private @Nullable Thread teller;
+    private @Nullable Thread inListener;
+
+    // Volatile: set and read by any thread. A request is stored before app is read, and run() stores app before it
+    // reads the requests, so none is missed during startup.
+    private volatile @Nullable RunningApp app;
+    private volatile @Nullable String groupShutdownReason;
+    private volatile @Nullable StreamsUncaughtExceptionHandler handler;
+    private volatile boolean paused;
 
     /**
      * Creates a life cycle in state {@code CREATED}.
      *
-     * @param release frees the application's resources; called once, after the last worker has stopped
-     * @param onChange called after each transition, to wake waiting threads
+     * @param board signalled after each transition
+     * @param cleanup run after the last thread has ended
      */
-    Lifecycle(String applicationId, Runnable release, Runnable onChange) {
+    Lifecycle(String applicationId, StatusBoard board, Cleanup cleanup) {
         this.applicationId = applicationId;
-        this.release = release;
-        this.onChange = onChange;
+        this.board = board;
+        this.cleanup = cleanup;
     }
 
     synchronized State state() {
@@ -68,54 +81,85 @@ final class Lifecycle {
         this.listener = newListener;
     }
 
-    /** Enters {@code REBALANCING}, or returns false if the application is already closed. */
-    boolean starting() {
-        return move(State.REBALANCING, "start");
+    void handler(StreamsUncaughtExceptionHandler newHandler) {
+        handler = newHandler;
     }
 
-    synchronized int workersAlive() {
-        return running.size();
-    }
-
-    /** Registers workers that must become ready before the application is {@code RUNNING}. */
-    synchronized void workersStarting(Set<String> names) {
-        running.addAll(names);
-        notReady.addAll(names);
-    }
-
-    /** Registers an additional worker without tasks, or returns false if the application is shutting down. */
-    synchronized boolean workerJoining(String name) {
-        return state.isRunningOrRebalancing() && running.add(name);
-    }
-
-    /** Enters {@code REBALANCING} until these tasks are ready on their new workers. */
-    void moving(Set<String> tasks) {
-        synchronized (this) {
-            notReady.addAll(tasks);
+    /** Assembles the application and starts its threads. If that fails, everything is released. */
+    void start(Supplier<RunningApp> assembly) {
+        if (state() != State.CREATED || !move(State.REBALANCING, "start")) {
+            throw new IllegalStateException(
+                    "application " + applicationId + " can be started once only; its state is " + state());
         }
-        move(State.REBALANCING, "tasks " + tasks + " move");
-    }
-
-    /** Enters {@code REBALANCING} until {@link #groupDecided} is called. */
-    void awaitGroup() {
-        synchronized (this) {
-            notReady.add(GROUP);
+        try {
+            run(assembly.get());
+        } catch (Throwable e) { // such as a native library that does not fit this machine
+            beginShutdown(e);
+            completeShutdown();
+            throw e;
         }
-        move(State.REBALANCING, "the group decides");
     }
 
-    /** Signals that the assignment has arrived and its new tasks are registered. */
-    void groupDecided() {
-        ready(GROUP);
+    private void run(RunningApp assembled) {
+        app = assembled;
+        forwardGroupShutdown();
+        assembled.start();
+        if (!isActive()) {
+            assembled.requestClose();
+        }
     }
 
-    /** Stops waiting for a revoked task. */
-    void leaving(String task) {
-        ready(task);
+    /** Returns the running application; empty until it is assembled, and once the shutdown has begun. */
+    Optional<RunningApp> running() {
+        return isActive() ? Optional.ofNullable(app) : Optional.empty();
     }
 
-    /** Marks a worker or a moved task as ready, and enters {@code RUNNING} if it was the last. */
-    void ready(String name) {
+    @Override
+    public boolean isActive() {
+        return state().isRunningOrRebalancing();
+    }
+
+    @Override
+    public boolean isPaused() {
+        return paused;
+    }
+
+    void setPaused(boolean newPaused) {
+        paused = newPaused;
+        running().ifPresent(RunningApp::wakeWorkers);
+    }
+
+    /** Returns whether the shutdown waits for the calling thread, which therefore must not wait for the shutdown. */
+    boolean isOwnThread() {
+        RunningApp current = app;
+        return inHandler.contains(Thread.currentThread()) || (current != null && current.isOwnThread());
+    }
+
+    synchronized int threadCount() {
+        return threads.size();
+    }
+
+    @Override
+    public synchronized void addInitialThread(String name) {
+        threads.add(name);
+        notReady.add(name);
+    }
+
+    @Override
+    public synchronized boolean tryAddThread(String name) {
+        return isActive() && threads.add(name);
+    }
+
+    @Override
+    public void rebalanceUntilReady(Set<String> names) {
+        synchronized (this) {
+            notReady.addAll(names);
+        }
+        move(State.REBALANCING, "waiting for " + names);
+    }
+
+    @Override
+    public void ready(String name) {
         synchronized (this) {
             if (!notReady.remove(name) || !notReady.isEmpty() || state != State.REBALANCING) {
                 return;
@@ -124,13 +168,74 @@ final class Lifecycle {
         move(State.RUNNING, "all tasks are ready");
     }
 
-    /**
-     * Begins the shutdown.
-     *
-     * @param cause the failure, or null for a requested close
-     * @return whether the caller must stop the workers; false if shutdown had already begun
-     */
-    boolean ending(@Nullable Throwable cause) {
+    @Override
+    public boolean shouldRetry(RuntimeException cause) {
+        StreamThreadExceptionResponse response = callHandler(cause);
+        if (response == StreamThreadExceptionResponse.REPLACE_THREAD) {
+            return true;
+        }
+        shutDown(cause);
+        if (response == StreamThreadExceptionResponse.SHUTDOWN_APPLICATION) {
+            groupShutdownReason = String.valueOf(cause.getMessage());
+            forwardGroupShutdown();
+        }
+        return false;
+    }
+
+    private StreamThreadExceptionResponse callHandler(RuntimeException cause) {
+        StreamsUncaughtExceptionHandler current = handler;
+        if (current == null) {
+            return cause.getCause() instanceof TransactionFailedException failed && failed.isForApplication()
+                    ? StreamThreadExceptionResponse.SHUTDOWN_APPLICATION
+                    : StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+        }
+        inHandler.add(Thread.currentThread());
+        try {
+            return current.handle(cause);
+        } catch (Throwable e) {
+            if (e != cause) {
+                cause.addSuppressed(e);
+            }
+            LOG.error(
+                    "uncaught exception handler {} failed; the application shuts down",
+                    current.getClass().getName(),
+                    e);
+            return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+        } finally {
+            inHandler.remove(Thread.currentThread());
+        }
+    }
+
+    private void forwardGroupShutdown() {
+        RunningApp current = app;
+        String reason = groupShutdownReason;
+        if (current != null && reason != null) {
+            current.shutDownGroup(reason);
+        }
+    }
+
+    @Override
+    public void shutDown(RuntimeException cause) {
+        LOG.error("application {} shuts down: {}", applicationId, cause.getMessage(), cause);
+        beginShutdown(cause);
+    }
+
+    /** Shuts down, and returns whether that has completed. Waits unless the shutdown needs the calling thread. */
+    boolean close(Duration timeout) {
+        boolean neverStarted = state() == State.CREATED;
+        beginShutdown(null);
+        if (neverStarted) {
+            completeShutdown();
+            return true;
+        }
+        return !isInListener() && !isOwnThread() && awaitEnd(timeout);
+    }
+
+    private synchronized boolean isInListener() {
+        return inListener == Thread.currentThread();
+    }
+
+    private void beginShutdown(@Nullable Throwable cause) {
         State next = cause == null ? State.PENDING_SHUTDOWN : State.PENDING_ERROR;
         State old;
         synchronized (this) {
@@ -139,11 +244,35 @@ final class Lifecycle {
                 recordFailure(cause); // also during close(), whose last commit may fail
             }
             if (!enter(next)) {
-                return false;
+                return;
             }
         }
         announce(next, old, cause == null ? "close" : "failure: " + cause.getMessage());
-        return true;
+        Optional.ofNullable(app).ifPresent(RunningApp::requestClose);
+    }
+
+    @Override
+    public void threadEnded(String name, @Nullable RuntimeException cause) {
+        synchronized (this) {
+            threads.remove(name);
+            if (cause != null) {
+                recordFailure(cause);
+            }
+            if (!threads.isEmpty()) {
+                return;
+            }
+        }
+        completeShutdown();
+    }
+
+    private void completeShutdown() {
+        try {
+            cleanup.run();
+        } catch (RuntimeException e) {
+            LOG.error("application {} could not be closed cleanly", applicationId, e);
+            recordFailure(e);
+        }
+        move(state() == State.PENDING_ERROR ? State.ERROR : State.NOT_RUNNING, "all workers have ended");
     }
 
     /** Keeps the first failure. Without a logging backend it is printed, or the process would end without a word. */
@@ -156,32 +285,6 @@ final class Lifecycle {
             System.err.print("application " + applicationId + " failed (add an SLF4J provider to see its log): "
                     + Throwables.getStackTraceAsString(cause));
         }
-    }
-
-    /** Unregisters a stopped worker, and completes the shutdown if it was the last. */
-    void workerEnded(String name, @Nullable RuntimeException cause) {
-        boolean last;
-        synchronized (this) {
-            running.remove(name);
-            last = running.isEmpty();
-            if (cause != null) {
-                recordFailure(cause);
-            }
-        }
-        if (last) {
-            end();
-        }
-    }
-
-    /** Releases resources and enters the final state. No worker may be running. */
-    void end() {
-        try {
-            release.run();
-        } catch (Throwable e) {
-            LOG.error("application {} could not be closed cleanly", applicationId, e);
-            recordFailure(e);
-        }
-        move(state() == State.PENDING_ERROR ? State.ERROR : State.NOT_RUNNING, "all workers have ended");
     }
 
     /** Waits until the application has ended, and returns whether it has. */
@@ -218,7 +321,7 @@ final class Lifecycle {
 
     private void announce(State next, State old, String reason) {
         LOG.info("application {} state={} was={} reason={}", applicationId, next, old, reason);
-        onChange.run();
+        board.signal();
         deliver();
     }
 
@@ -227,15 +330,15 @@ final class Lifecycle {
         while (true) {
             Change change;
             synchronized (this) {
-                if (teller != null || changes.isEmpty()) {
+                if (inListener != null || changes.isEmpty()) {
                     return;
                 }
                 change = changes.remove();
-                teller = Thread.currentThread();
+                inListener = Thread.currentThread();
             }
-            tell(change);
+            callListener(change);
             synchronized (this) {
-                teller = null;
+                inListener = null;
             }
             if (change.next.hasCompletedShutdown()) {
                 ended.countDown();
@@ -244,29 +347,24 @@ final class Lifecycle {
     }
 
     /** Calls the listener. Its exceptions are logged and do not stop the application. */
-    private void tell(Change change) {
-        StateListener told;
+    private void callListener(Change change) {
+        StateListener current;
         synchronized (this) {
-            told = listener;
+            current = listener;
         }
-        if (told == null) {
+        if (current == null) {
             return;
         }
         try {
-            told.onChange(change.next, change.old);
+            current.onChange(change.next, change.old);
         } catch (Throwable e) {
             LOG.error(
                     "the state listener {} of application {} failed at state={}",
-                    told.getClass().getName(),
+                    current.getClass().getName(),
                     applicationId,
                     change.next,
                     e);
         }
-    }
-
-    /** Returns whether the calling thread is in the listener, where awaiting shutdown would deadlock. */
-    synchronized boolean isTelling() {
-        return teller == Thread.currentThread();
     }
 
     private record Change(State next, State old) {}

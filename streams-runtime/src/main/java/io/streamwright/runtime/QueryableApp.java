@@ -20,13 +20,12 @@ import io.streamwright.state.HostInfo;
 import io.streamwright.topology.Blueprint;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serializer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The interactive query API of {@link StreamsApp}: store contents, instance metadata and store lag.
@@ -51,8 +50,8 @@ public abstract class QueryableApp {
     /** Returns the current state of this instance. */
     public abstract StreamsApp.State state();
 
-    /** Returns the application's components, or null unless it is running or rebalancing. */
-    abstract @Nullable RunningApp whileRunning();
+    /** Returns the application's components, or empty unless it is running or rebalancing. */
+    abstract Optional<RunningApp> running();
 
     LocalTasks localTasks() {
         return tasks;
@@ -206,14 +205,7 @@ public abstract class QueryableApp {
      * the application is running or rebalancing.
      */
     public Set<ThreadMetadata> metadataForLocalThreads() {
-        RunningApp app = whileRunning();
-        if (app == null) {
-            return Set.of();
-        }
-        Set<ThreadMetadata> threads =
-                new HashSet<>(metadata.workers(app.workerTasks(), app.log().topics()));
-        app.standbyName().flatMap(metadata::copier).ifPresent(threads::add);
-        return threads;
+        return running().map(app -> app.threads(metadata)).orElse(Set.of());
     }
 
     /**
@@ -221,8 +213,7 @@ public abstract class QueryableApp {
      * omitted. The map is empty unless the application is running or rebalancing.
      */
     public Map<String, Map<Integer, LagInfo>> allLocalStorePartitionLags() {
-        RunningApp app = whileRunning();
-        return app == null ? Map.of() : metadata.lags(app.log().topics());
+        return running().map(app -> metadata.lags(app.log().topics())).orElse(Map.of());
     }
 
     /**
@@ -236,11 +227,11 @@ public abstract class QueryableApp {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("timeout cannot be negative: " + timeout);
         }
-        RunningApp app = whileRunning();
-        if (app == null) {
-            throw new IllegalStateException("clients have ids while the application runs, but its state is " + state());
-        }
-        return app.log().clientInstanceIds(timeout);
+        return running()
+                .orElseThrow(() -> new IllegalStateException(
+                        "clients have ids while the application runs, but its state is " + state()))
+                .log()
+                .clientInstanceIds(timeout);
     }
 
     /** Exposes the application's state to queries. */

@@ -1,215 +1,233 @@
 package io.streamwright.runtime;
 
+import io.streamwright.StreamsConfig;
+import io.streamwright.ThreadMetadata;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.LayoutResolver;
+import io.streamwright.assign.Subscription;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
-import io.streamwright.loop.LastSteps;
-import io.streamwright.loop.LoopThread;
+import io.streamwright.loop.BlockingCalls;
+import io.streamwright.runtime.deployment.DeploymentCheck;
+import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
-import io.streamwright.runtime.query.WorkerTasks;
+import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
+import io.streamwright.runtime.query.MetadataQueries;
+import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
-import io.streamwright.task.GlobalTask;
-import io.streamwright.task.TaskDefinition;
+import io.streamwright.runtime.topics.TopicSetup;
+import io.streamwright.runtime.topics.TopicWatcher;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.transaction.RetryPolicy;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The components of a started application. Set by the starting thread, and readable by any thread. */
+/** An application that has joined its group, with the threads that run its {@link Engine}. Thread-safe. */
 final class RunningApp {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningApp.class);
+
     /** How long to wait for a shutdown request to reach the other instances. */
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
+    private static final Duration GROUP_SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
+    private final AppServices services;
     private final LogClient log;
-    /** Stop the background threads, before anything else is closed. */
-    private final List<Runnable> backgroundStops = new CopyOnWriteArrayList<>();
-    // Volatile: set once by the starting thread.
-    private volatile @Nullable RebalanceParticipant seat;
-    private volatile @Nullable GroupMembership membership;
-    private volatile @Nullable ProgressMeter meter;
-    private volatile @Nullable WorkerPool workers;
-    private volatile @Nullable Standbys standbys;
-    private volatile @Nullable GlobalTask globalTask;
-    private volatile @Nullable GlobalLoop globalLoop;
-    // Volatile: set by the closing thread, read by the releasing thread.
-    private volatile boolean keepsPlace;
+    private final RebalanceParticipant participant;
+    private final GroupMembership membership;
+    private final Engine engine;
+    private final Standbys standbys;
+    private final WorkerPool workers;
 
-    RunningApp(LogClient log) {
+    /**
+     * Checks the deployment, creates the internal topics and joins the group. No task opens before {@link #start}.
+     *
+     * @param cleanup receives each resource as it is opened; the caller runs it, also if this throws
+     * @param remainsInGroup whether the cleanup keeps the group membership for a restart
+     */
+    RunningApp(
+            AppServices services,
+            StreamsConfig config,
+            LogClient log,
+            Cleanup cleanup,
+            BooleanSupplier remainsInGroup) {
+        this.services = services;
         this.log = log;
+        RuntimeSettings settings = services.settings();
+        String applicationId = settings.applicationId();
+        Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
+        boolean isRemote = log.topics().areMadeByOthers();
+        var topics = new TopicSetup(
+                log.topics(),
+                config.getBoolean(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG) && !isRemote,
+                config.getInt(StreamsConfig.EMBEDDED_DEFAULT_PARTITIONS_CONFIG));
+        LayoutTracker layout = call("look up the topics", () -> trackLayout(config));
+        var deployment = new DeploymentCheck(
+                services.topology(), layout.current(), config, log.forBookkeeping(), services.clock());
+        call("check the deployment", deployment::verify).log();
+
+        var definitions = new TaskDefinitions(services, log.topics());
+        var member = new LocalMember(
+                services, config, log, layout, definitions, () -> run("record the deployment", deployment::record));
+        this.participant = member.createParticipant();
+        // Before joining, because topics created later would trigger another rebalance.
+        run(
+                "create the internal topics",
+                () -> topics.createMissing(layout.current().internalTopics()));
+        this.membership = call("join the group", () -> log.join(member.options(), participant));
+        cleanup.add(() -> leaveGroup(remainsInGroup.getAsBoolean()));
+        cleanup.add(member.abandoned()::close);
+        // After joining, because offsets cannot expire from then on.
+        var offsets = new ExpiredOffsetsCheck(log.forBookkeeping(), applicationId, definitions.offsetHistory());
+        run(
+                "check the committed offsets",
+                () -> offsets.verify(member.tasks().values(), layout.current().internalTopics()));
+
+        var sampler = new BlockingCalls(threadName("watermarks"));
+        cleanup.add(sampler::close);
+        this.engine = new Engine(services, definitions, log, topics, layout::current, membership, sampler, cleanup);
+        this.standbys = new Standbys(
+                threadName("standby"),
+                log,
+                new StandbySupport(
+                        new StandbySupport.Settings(
+                                applicationId,
+                                settings.workers().pollMs(),
+                                config.getLong(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG),
+                                settings.workers().errors(),
+                                services.clock()),
+                        id -> engine.createStandby(layout.task(id)),
+                        member.localState(),
+                        services.restoreReports().ofStandbys(),
+                        services.localTasks(),
+                        participant::standbyCaughtUp,
+                        services.supervisor()));
+        this.workers = new WorkerPool(engine, layout, standbys, membership);
+
+        member.abandoned().start(threadName("cleaner"));
+        if (isRemote || !layout.patterns().isEmpty()) { // a topic of the embedded log keeps its partitions
+            var watcher = new TopicWatcher(
+                    threadName("topics"),
+                    isRemote ? metadataMaxAge : TopicWatcher.MIN_INTERVAL,
+                    () -> checkTopics(layout, topics),
+                    services.supervisor()::fatal);
+            cleanup.add(watcher::close);
+        }
+        LOG.info(
+                "application {} starts tasks={} log={} state.dir={}",
+                applicationId,
+                layout.tasks().size(),
+                config.bootstrapServers(),
+                settings.stateDirectory());
+    }
+
+    private <T> T call(String action, Supplier<T> call) {
+        return RetryPolicy.call(
+                services.settings().workers().errors(),
+                services.clock(),
+                services.supervisor()::isActive,
+                action,
+                call);
+    }
+
+    private void run(String action, Runnable call) {
+        call(action, () -> {
+            call.run();
+            return true;
+        });
+    }
+
+    private LayoutTracker trackLayout(StreamsConfig config) {
+        Blueprint topology = services.topology();
+        String applicationId = services.settings().applicationId();
+        return new LayoutTracker(
+                new Subscription(topology, applicationId),
+                log.topics(),
+                topics -> LayoutResolver.plan(topology, applicationId, topics, InternalTopicSettings.of(config)),
+                services.localTasks()::planned);
+    }
+
+    private void leaveGroup(boolean keepsMembership) {
+        participant.awaitStopTold(GROUP_SHUTDOWN_TIMEOUT);
+        if (keepsMembership) {
+            membership.suspend();
+        } else {
+            membership.close();
+        }
+    }
+
+    private String threadName(String role) {
+        return services.settings().workers().namePrefix() + "-" + role;
+    }
+
+    private void checkTopics(LayoutTracker layout, TopicSetup topics) {
+        if (layout.isOutdated() && services.supervisor().isActive()) {
+            membership.requestRound();
+        }
+        topics.refreshOutputs();
+    }
+
+    /** Applies the first assignment. Workers start once any global stores are restored. */
+    void start() {
+        participant.begin(workers);
+        engine.globalLoop().ifPresentOrElse(loop -> loop.start(workers::start, workers::giveUp), workers::start);
     }
 
     LogClient log() {
         return log;
     }
 
-    void seat(RebalanceParticipant made) {
-        seat = made;
+    AppProgress progress() {
+        int globalTasks = engine.globalLoop().isPresent() ? 1 : 0;
+        return new ProgressMeter(services.board(), log, () -> workers.held().size() + globalTasks, engine.upstream())
+                .read();
     }
 
-    /** Asks all instances to shut down, through a rebalance. */
-    void stopAll(String reason) {
-        RebalanceParticipant taken = seat;
-        GroupMembership joined = membership;
-        if (taken != null && joined != null) {
-            taken.requestStop(reason);
-            joined.requestRound();
-        }
+    Set<ThreadMetadata> threads(MetadataQueries metadata) {
+        Set<ThreadMetadata> threads = new HashSet<>(metadata.workers(workers.assignment(), log.topics()));
+        metadata.copier(standbys.name()).ifPresent(threads::add);
+        return threads;
     }
 
-    void stopOnRelease(Runnable stop) {
-        backgroundStops.add(stop);
-    }
-
-    void joined(GroupMembership joined) {
-        membership = joined;
-    }
-
-    GroupMembership membership() {
-        return required(membership);
-    }
-
-    void meter(ProgressMeter made) {
-        meter = made;
-    }
-
-    ProgressMeter meter() {
-        return required(meter);
-    }
-
-    private static <T> T required(@Nullable T part) {
-        if (part == null) {
-            throw new IllegalStateException("the application is still starting");
-        }
-        return part;
-    }
-
-    void workers(WorkerPool made) {
-        workers = made;
-    }
-
-    void standbys(Standbys made) {
-        standbys = made;
-    }
-
-    /** Returns the name of the standby thread; empty during startup. */
-    Optional<String> standbyName() {
-        return Optional.ofNullable(standbys).map(Standbys::name);
-    }
-
-    /** Returns the tasks' view of the global stores, which may be opened later. */
-    TaskDefinition.GlobalStores globalStores() {
-        return (name, reader) -> {
-            GlobalTask stores = globalTask;
-            return stores == null ? Optional.empty() : stores.readOnly(name, reader);
-        };
-    }
-
-    WorkerPool workers() {
-        return required(workers);
-    }
-
-    /** Returns the target number of workers, or the configured number during startup. */
-    int wantedWorkers(int ofSettings) {
-        WorkerPool pool = workers;
-        return pool == null ? ofSettings : pool.wantedWorkers();
-    }
-
-    /** Adds a worker and requests a rebalance. */
     Optional<String> addWorker() {
-        Optional<String> added = workers().add();
-        added.ifPresent(any -> tellGroup());
-        return added;
+        return rebalanceIfPresent(workers.add());
     }
 
-    /** Removes a worker and requests a rebalance. */
     Optional<Worker> removeWorker() {
-        Optional<Worker> removed = workers().remove();
-        removed.ifPresent(any -> tellGroup());
-        return removed;
+        return rebalanceIfPresent(workers.remove());
     }
 
-    private void tellGroup() {
-        if (log.hasSharedGroups()) {
-            membership().requestRound();
+    private <T> Optional<T> rebalanceIfPresent(Optional<T> worker) {
+        if (worker.isPresent() && log.hasSharedGroups()) {
+            membership.requestRound();
         }
-    }
-
-    /** Returns the workers' tasks; none while the application is starting. */
-    List<WorkerTasks> workerTasks() {
-        WorkerPool pool = workers;
-        return pool == null ? List.of() : pool.assignment();
-    }
-
-    /** Takes ownership of the global task and its loop. */
-    void global(GlobalTask task, GlobalLoop loop) {
-        globalTask = task;
-        globalLoop = loop;
-    }
-
-    /** Starts the threads. Workers start only after any global stores are restored. */
-    void startLoops() {
-        WorkerPool pool = workers();
-        GlobalLoop loop = globalLoop;
-        if (loop == null) {
-            pool.start();
-        } else {
-            LoopThread.startLasting(loop.name(), () -> loop.run(pool::start, pool::giveUp));
-        }
-    }
-
-    boolean isOwnThread() {
-        WorkerPool pool = workers;
-        GlobalLoop loop = globalLoop;
-        Standbys copies = standbys;
-        RebalanceParticipant taken = seat;
-        return (pool != null && pool.hasCurrentThread())
-                || (taken != null && taken.isAskedByThisThread())
-                || (loop != null && loop.isCurrent())
-                || (copies != null && copies.isCurrent());
-    }
-
-    /** Makes the instance remain in the group when it closes. */
-    void keepPlace() {
-        keepsPlace = true;
-    }
-
-    void closeWorkers() {
-        WorkerPool pool = workers;
-        if (pool != null) {
-            pool.requestClose();
-        }
-        Standbys copies = standbys;
-        if (copies != null) {
-            copies.requestClose();
-        }
-        GlobalLoop loop = globalLoop;
-        if (loop != null) {
-            loop.requestClose();
-        }
+        return worker;
     }
 
     void wakeWorkers() {
-        WorkerPool pool = workers;
-        if (pool != null) {
-            pool.wakeup();
-        }
+        workers.wakeup();
     }
 
-    /** Closes the global stores, the membership and the log client, then throws the first failure, if any. */
-    void release() {
-        List<Runnable> steps = new ArrayList<>(backgroundStops);
-        GlobalTask stores = globalTask;
-        if (stores != null) {
-            steps.add(stores::close); // here, as no loop that may read them is left
-        }
-        GroupMembership joined = membership;
-        RebalanceParticipant taken = seat;
-        if (joined != null && taken != null) {
-            taken.awaitStopTold(STOP_LIMIT);
-            steps.add(keepsPlace ? joined::suspend : joined::close);
-        }
-        steps.add(log::close);
-        LastSteps.take(steps);
+    boolean isOwnThread() {
+        return workers.hasCurrentThread()
+                || engine.globalLoop().filter(GlobalLoop::isCurrent).isPresent()
+                || standbys.isCurrent();
+    }
+
+    /** Asks all instances to shut down, through a rebalance. */
+    void shutDownGroup(String reason) {
+        participant.requestStop(reason);
+        membership.requestRound();
+    }
+
+    /** Asks this instance's threads to commit and end. */
+    void requestClose() {
+        workers.requestClose();
+        standbys.requestClose();
+        engine.globalLoop().ifPresent(GlobalLoop::requestClose);
     }
 }

@@ -23,10 +23,10 @@ final class StatusBoard {
 
     private long version;
 
-    void publish(TaskStatusReport report) {
+    void publish(TaskId task, TaskStatus status) {
         lock.lock();
         try {
-            if (!report.status().equals(statuses.put(report.task(), report.status()))) {
+            if (!status.equals(statuses.put(task, status))) {
                 version++;
                 changed.signalAll();
             }
@@ -83,8 +83,6 @@ final class StatusBoard {
             lock.unlock();
         }
     }
-
-    record TaskStatusReport(TaskId task, TaskStatus status) {}
 
     /**
      * The statuses of all open tasks at one moment.

@@ -6,23 +6,19 @@ import io.streamwright.Topology;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.TaskLayout;
-import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.processor.StateStore;
 import io.streamwright.runtime.disk.StateDirectory;
-import io.streamwright.runtime.global.GlobalReader;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.RunLoop;
+import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.task.Task;
-import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
@@ -30,11 +26,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the worker, tasks and transactions of a {@link StreamsApp} step by step on the calling thread.
+ * Internal: runs the engine of a {@link StreamsApp} step by step on the calling thread, for the test driver.
  *
  * <p>It never blocks; the caller advances the clock. A failed task stays failed until {@link #resume}. Confined to the
  * thread that starts it.
@@ -46,6 +41,7 @@ public final class SteppedApp {
     private final LogClient log;
     private final Clock clock;
     private final AppMetrics metrics;
+    private final Cleanup cleanup = new Cleanup();
     private @Nullable Running running;
     private @Nullable RuntimeException failure;
 
@@ -107,60 +103,28 @@ public final class SteppedApp {
         TaskLayout plan =
                 LayoutResolver.plan(program, settings.applicationId(), topics, InternalTopicSettings.of(config));
         GroupMembership membership = log.join(settings.applicationId());
+        cleanup.add(membership::close);
         try {
             topics.createMissing(plan.internalTopics());
-            RestoreReports reports = new RestoreReports();
-            Lifecycle lifecycle = new Lifecycle(settings.applicationId(), () -> {}, () -> {});
-            WorkerSupport support = new WorkerSupport(
-                    lifecycle,
-                    new StatusBoard(),
-                    new LocalTasks(),
-                    new Keeper(),
-                    clock,
-                    settings.workers(),
-                    metrics,
-                    () -> false);
-            LogReader reader = log.openReader(ReaderOptions.DEFAULT);
-            Optional<GlobalFactory.Opened> globals =
-                    new GlobalFactory(program, settings).open(plan.globalInputs(), log, support, reports);
-            boolean partitioned =
-                    plan.tasks().stream().anyMatch(task -> task.id().partition() > 0);
-            var upstream = new UpstreamMonitor(
-                    program,
-                    plan::tasks,
-                    settings.applicationId(),
-                    settings.task().time().forDriver(partitioned),
-                    log.topics(),
-                    clock,
-                    null);
-            TaskFactory factory = new TaskFactory(
+            var services = new AppServices(
                     program,
                     settings,
-                    plan.tasks().size(),
-                    log,
-                    () -> membership,
-                    topics,
-                    upstream,
-                    reports,
-                    GlobalFactory.Opened.stores(globals));
-            Worker worker = new Worker(settings.applicationId(), plan.tasks(), factory, reader, support);
-            running = new Running(worker, upstream, membership, globals.orElse(null));
+                    clock,
+                    new FailureCollector(),
+                    metrics,
+                    new StatusBoard(),
+                    new LocalTasks(),
+                    new RestoreReports());
+            var definitions = new TaskDefinitions(services, log.topics());
+            var engine = new Engine(services, definitions, log, topics, () -> plan, membership, null, cleanup);
+            engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
+            var worker = new Worker(settings.applicationId(), plan.tasks(), engine);
+            cleanup.add(worker::close);
             worker.start();
+            running = new Running(engine, worker);
         } catch (Throwable e) {
-            stopAfter(e, membership);
+            Optional.ofNullable(LastSteps.take(List.of(cleanup::run), null)).ifPresent(e::addSuppressed);
             throw e;
-        }
-    }
-
-    private void stopAfter(Throwable cause, GroupMembership membership) {
-        try {
-            if (running == null) {
-                membership.close();
-            } else {
-                stop();
-            }
-        } catch (RuntimeException e) {
-            cause.addSuppressed(e);
         }
     }
 
@@ -177,7 +141,7 @@ public final class SteppedApp {
     /** Steps the global reader and, once global stores are restored, the worker. Returns whether work was done. */
     public boolean step() {
         Running current = required();
-        GlobalReader global = current.globalReader();
+        GlobalLoop global = current.engine.globalLoop().orElse(null);
         RunLoop.clearInterrupt(settings.applicationId());
         boolean fed = global != null && global.step(nowMs());
         // No time passes here, so a crashed task's transaction on a global topic ends only when the task reopens.
@@ -195,7 +159,7 @@ public final class SteppedApp {
         long nowMs = nowMs();
         Running current = required();
         long workerMs = current.worker.waitsUntilMs(nowMs) - nowMs;
-        GlobalReader global = current.globalReader();
+        GlobalLoop global = current.engine.globalLoop().orElse(null);
         long globalMs = global == null ? 0 : Math.max(nowMs, global.waitsUntilMs()) - nowMs;
         return workerMs == 0 || globalMs == 0 ? Math.max(workerMs, globalMs) : Math.min(workerMs, globalMs);
     }
@@ -208,10 +172,10 @@ public final class SteppedApp {
 
     /** Returns the writable global stores by name; empty if the application is stopped. */
     public Map<String, StateStore> globalStores() {
-        Running current = running;
-        return current == null || current.globals == null
-                ? Map.of()
-                : current.globals.task().stores();
+        return Optional.ofNullable(running)
+                .flatMap(current -> current.engine.globalLoop())
+                .map(loop -> loop.task().stores())
+                .orElse(Map.of());
     }
 
     /** Returns and clears the first task or read failure. Later ones are attached as suppressed exceptions. */
@@ -223,10 +187,7 @@ public final class SteppedApp {
 
     /** Lets tasks that have failed try again. */
     public void resume() {
-        GlobalReader global = required().globalReader();
-        if (global != null) {
-            global.resume(nowMs());
-        }
+        required().engine.globalLoop().ifPresent(loop -> loop.resume(nowMs()));
         tasks().forEach(task -> task.resume(nowMs()));
     }
 
@@ -238,10 +199,7 @@ public final class SteppedApp {
     /** Starts aborting all open transactions. The aborts complete when the log's responses are handled. */
     public void abort(Throwable cause) {
         tasks().forEach(task -> task.abort(cause, nowMs()));
-        GlobalReader global = required().globalReader();
-        if (global != null) {
-            global.rollBack();
-        }
+        required().engine.globalLoop().ifPresent(GlobalLoop::rollBack);
     }
 
     /**
@@ -250,12 +208,9 @@ public final class SteppedApp {
      * @throws RuntimeException the first failure, thrown after everything has been closed
      */
     public void stop() {
-        Running stopped = required();
+        required();
         running = null;
-        RuntimeException first = LastSteps.take(stopped.closings(), stopped.worker.closeAll(null));
-        if (first != null) {
-            throw first;
-        }
+        cleanup.run();
     }
 
     /** Deletes the local state. The application must be stopped. */
@@ -272,40 +227,23 @@ public final class SteppedApp {
     }
 
     private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+        return clock.monotonicMs();
     }
 
     /** The components that exist between start and stop. */
-    private record Running(
-            Worker worker,
-            UpstreamMonitor upstream,
-            GroupMembership membership,
-            GlobalFactory.@Nullable Opened globals) {
-
+    private record Running(Engine engine, Worker worker) {
         /** Watermarks are sampled whenever the worker has run out of work. */
         boolean stepWorker() {
-            return worker.step() || (upstream.refresh() > 0 && worker.step());
-        }
-
-        @Nullable
-        GlobalReader globalReader() {
-            return globals == null ? null : globals.reader();
-        }
-
-        /** Returns the close actions to run after closing the worker, in order. */
-        List<Runnable> closings() {
-            return globals == null
-                    ? List.of(membership::close)
-                    : List.of(globals.reader()::close, globals.task()::close, membership::close);
+            return worker.step() || (engine.upstream().refresh() > 0 && worker.step());
         }
     }
 
     /** Collects failures for {@link SteppedApp#takeFailure}. */
-    private final class Keeper implements FailurePolicy {
+    private final class FailureCollector implements Supervisor {
         @Override
-        public StreamThreadExceptionResponse judge(RuntimeException newFailure) {
+        public boolean shouldRetry(RuntimeException newFailure) {
             shutDown(newFailure);
-            return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+            return false;
         }
 
         @Override

@@ -53,12 +53,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     private final Lifecycle lifecycle;
     private final AppMetrics metrics;
     private final StatusBoard board = new StatusBoard();
+    private final Cleanup cleanup = new Cleanup();
     private final Clock clock = Clock.system();
     // Volatile: may be set and read by any thread.
-    private volatile @Nullable RunningApp running;
-    private volatile @Nullable StreamsUncaughtExceptionHandler handler;
     private volatile @Nullable TransactionErrorHandler transactionHandler;
-    private volatile boolean paused;
+    private volatile boolean remainsInGroup;
 
     /**
      * Creates an application. No resources are opened until {@link #start}.
@@ -106,13 +105,14 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         this.config = topology.settings(config);
         this.logProvider = logProvider;
         this.settings = RuntimeSettings.of(this.config);
-        this.lifecycle = new Lifecycle(settings.applicationId(), this::release, board::signal);
+        this.lifecycle = new Lifecycle(settings.applicationId(), board, cleanup);
         TopologyCheck.check(program, settings);
         TopologyCheck.checkNames(topology, this.config);
         this.metrics = settings.metrics(config);
+        cleanup.add(metrics::close);
         metrics.addClientGauge("state", "The state of the application", () -> state().name());
         metrics.addClientGauge("application-id", "The id of the application", settings::applicationId);
-        metrics.addClientGauge("alive-stream-threads", "How many workers run", lifecycle::workersAlive);
+        metrics.addClientGauge("alive-stream-threads", "How many workers run", lifecycle::threadCount);
         metrics.addClientGauge("topology-description", "The program", topology.describe()::toString);
     }
 
@@ -127,50 +127,16 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the log cannot be opened
      */
     public synchronized void start() {
-        if (lifecycle.state() != State.CREATED || !lifecycle.starting()) {
-            throw new IllegalStateException(
-                    "application " + settings.applicationId() + " can be started once only; its state is " + state());
-        }
-        try {
-            launch(logProvider.open(config.bootstrapServers(), config.originals()));
-        } catch (Throwable e) { // such as a native library that does not fit this machine
-            lifecycle.ending(e);
-            lifecycle.end();
-            throw e;
-        }
+        lifecycle.start(this::assemble);
     }
 
-    private void launch(LogClient log) {
-        RunningApp app = new RunningApp(log);
-        running = app;
-        TransactionErrorHandler given = transactionHandler;
-        RuntimeSettings effective = given == null ? settings : settings.with(given);
-        UncaughtExceptionPolicy judge =
-                new UncaughtExceptionPolicy(settings.applicationId(), () -> handler, this::shutDown, app::stopAll);
-        WorkerSupport support = new WorkerSupport(
-                lifecycle, board, localTasks(), judge, clock, effective.workers(), metrics, this::isPaused);
-        new AppLauncher(program, config, effective, support, reports()).launch(app);
-        if (!lifecycle.state().isRunningOrRebalancing()) {
-            app.closeWorkers(); // closed while it was starting, when there was no worker to tell
-        }
-    }
-
-    private void shutDown(@Nullable Throwable cause) {
-        RunningApp app = running;
-        if (lifecycle.ending(cause) && app != null) {
-            app.closeWorkers();
-        }
-    }
-
-    private void release() {
-        RunningApp app = running;
-        try {
-            if (app != null) {
-                app.release();
-            }
-        } finally {
-            metrics.close();
-        }
+    private RunningApp assemble() {
+        LogClient log = logProvider.open(config.bootstrapServers(), config.originals());
+        cleanup.add(log::close);
+        TransactionErrorHandler handler = transactionHandler;
+        RuntimeSettings effective = handler == null ? settings : settings.with(handler);
+        var services = new AppServices(program, effective, clock, lifecycle, metrics, board, localTasks(), reports());
+        return new RunningApp(services, config, log, cleanup, () -> remainsInGroup);
     }
 
     @Override
@@ -179,9 +145,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     @Override
-    @Nullable
-    RunningApp whileRunning() {
-        return state().isRunningOrRebalancing() ? running : null;
+    Optional<RunningApp> running() {
+        return lifecycle.running();
     }
 
     /** Returns the exception that led to {@link State#ERROR} or occurred during shutdown, if any. */
@@ -205,7 +170,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      */
     public void setUncaughtExceptionHandler(StreamsUncaughtExceptionHandler newHandler) {
         requireNotStarted("an uncaught exception handler");
-        this.handler = newHandler;
+        lifecycle.handler(newHandler);
     }
 
     /**
@@ -220,25 +185,17 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     /** Stops fetching input until {@link #resume}. Tasks stay assigned, and open transactions still commit. */
     public void pause() {
-        pause(true);
+        lifecycle.setPaused(true);
     }
 
     /** Undoes {@link #pause}. */
     public void resume() {
-        pause(false);
+        lifecycle.setPaused(false);
     }
 
     /** Returns whether the application is paused. */
     public boolean isPaused() {
-        return paused;
-    }
-
-    private void pause(boolean newPaused) {
-        paused = newPaused;
-        RunningApp app = running;
-        if (app != null) {
-            app.wakeWorkers();
-        }
+        return lifecycle.isPaused();
     }
 
     /**
@@ -248,8 +205,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @return the thread's name, or empty if the application is not running
      */
     public Optional<String> addStreamThread() {
-        RunningApp app = whileRunning();
-        return app == null ? Optional.empty() : app.addWorker();
+        return running().flatMap(RunningApp::addWorker);
     }
 
     /** Like {@link #removeStreamThread(Duration)}, without a timeout. */
@@ -266,12 +222,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws TimeoutException if the thread has not stopped in time
      */
     public Optional<String> removeStreamThread(Duration timeout) {
-        RunningApp app = whileRunning();
-        Optional<Worker> removed = app == null ? Optional.empty() : app.removeWorker();
-        if (app != null
-                && removed.isPresent()
-                && !app.isOwnThread()
-                && !removed.get().awaitEnd(timeout)) {
+        Optional<Worker> removed = running().flatMap(RunningApp::removeWorker);
+        if (removed.isPresent() && !lifecycle.isOwnThread() && !removed.get().awaitEnd(timeout)) {
             throw new TimeoutException(
                     "worker " + removed.get().name() + " has not given its tasks away in " + timeout);
         }
@@ -289,12 +241,10 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws IllegalStateException if the application is not running
      */
     public AppProgress progress() {
-        RunningApp app = whileRunning();
-        if (app == null) {
-            throw new IllegalStateException(
-                    "application " + settings.applicationId() + " does not run; its state is " + state());
-        }
-        return app.meter().read();
+        return running()
+                .orElseThrow(() -> new IllegalStateException(
+                        "application " + settings.applicationId() + " does not run; its state is " + state()))
+                .progress();
     }
 
     /**
@@ -361,17 +311,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("timeout cannot be negative: " + timeout);
         }
-        if (state() == State.CREATED) {
-            lifecycle.ending(null);
-            lifecycle.end();
-            return true;
-        }
-        shutDown(null);
-        RunningApp app = running;
-        if (lifecycle.isTelling() || (app != null && app.isOwnThread())) {
-            return false;
-        }
-        return lifecycle.awaitEnd(timeout);
+        return lifecycle.close(timeout);
     }
 
     /**
@@ -383,12 +323,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws IllegalArgumentException if the timeout is negative
      */
     public boolean close(CloseOptions options) {
-        Closing closing = new Closing(options);
-        RunningApp app = running;
-        if (app != null && closing.keepsPlace()) {
-            app.keepPlace();
+        var request = new CloseRequest(options);
+        if (request.remainsInGroup()) {
+            remainsInGroup = true;
         }
-        return close(closing.waitAtMost().orElse(FOREVER));
+        return close(request.maxWait());
     }
 
     /**
@@ -472,5 +411,20 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
          * not block.
          */
         void onChange(State newState, State oldState);
+    }
+
+    /** Exposes the protected fields of {@link CloseOptions}. */
+    private static final class CloseRequest extends CloseOptions {
+        CloseRequest(CloseOptions options) {
+            super(options);
+        }
+
+        Duration maxWait() {
+            return timeout.orElse(FOREVER);
+        }
+
+        boolean remainsInGroup() {
+            return operation == GroupMembershipOperation.REMAIN_IN_GROUP;
+        }
     }
 }

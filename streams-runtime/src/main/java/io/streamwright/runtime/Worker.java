@@ -3,21 +3,19 @@ package io.streamwright.runtime;
 import com.google.common.collect.Lists;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
+import io.streamwright.log.ReaderOptions;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Mailbox;
 import io.streamwright.metrics.TaskMeter;
 import io.streamwright.processor.TaskId;
-import io.streamwright.runtime.reading.PausedInputs;
-import io.streamwright.runtime.reading.ReadFailures;
 import io.streamwright.runtime.reading.RunLoop;
-import io.streamwright.runtime.reading.WorkerInput;
 import io.streamwright.runtime.topics.RepartitionPurge;
 import io.streamwright.task.Task;
 import io.streamwright.task.TaskFailure;
 import io.streamwright.task.TaskStatus;
+import io.streamwright.transaction.RetryPolicy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,7 +44,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a set of tasks in turn on one thread.
  *
- * <p>Confined to that thread, except where noted. Other threads post {@link WorkerMessage}s.
+ * <p>Confined to that thread, except where noted. Other threads post to its mailbox.
  */
 final class Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
@@ -63,11 +61,12 @@ final class Worker {
     private static final long READ_INTERVAL_MS = 50;
 
     private final String name;
-    private final TaskFactory factory;
+    private final Engine engine;
     private final LogReader reader;
-    private final WorkerSupport support;
+    private final AppServices services;
+    private final WorkerSettings settings;
     private final RunLoop loop;
-    private final Mailbox<WorkerMessage> mailbox;
+    private final Mailbox<Runnable> mailbox;
     private final Map<TaskId, TaskSpec> share = new LinkedHashMap<>();
     private final Map<TaskId, ScheduledTask> tasks = new LinkedHashMap<>();
     /** Tasks that were taken from another worker and are not ready yet. */
@@ -79,8 +78,7 @@ final class Worker {
     private final Map<TopicPartition, ScheduledTask> byInput = new LinkedHashMap<>();
     private final PausedInputs paused;
     private final RepartitionPurge purge;
-    private final ReadFailures readFailures;
-    private final Handling handling = new Handling();
+    private final RetryPolicy pollRetries;
     private final CountDownLatch ended = new CountDownLatch(1);
     /** Whether the worker is in a blocking poll, or about to enter one. See {@link #poll}. */
     private final AtomicBoolean blocked = new AtomicBoolean();
@@ -102,19 +100,20 @@ final class Worker {
     private volatile boolean closeRequested;
 
     /** Creates a worker. Its initial tasks, {@code first}, are created by {@link #start}. */
-    Worker(String name, List<TaskSpec> first, TaskFactory factory, LogReader reader, WorkerSupport support) {
+    Worker(String name, List<TaskSpec> first, Engine engine) {
         this.name = name;
         first.forEach(task -> share.put(task.id(), task));
-        this.factory = factory;
-        this.reader = reader;
-        this.support = support;
-        this.loop = new RunLoop(name, LoopSupervisor.of(support));
+        this.engine = engine;
+        this.services = engine.services();
+        this.settings = services.settings().workers();
+        this.reader = engine.log().openReader(ReaderOptions.DEFAULT);
+        this.loop = new RunLoop(name, services.supervisor());
         this.paused = new PausedInputs(reader);
-        this.purge = factory.purge();
+        this.purge = engine.createPurge();
         this.commits = new CommitScheduler(this::nowMs);
-        this.readFailures = new ReadFailures(support.settings().errors());
+        this.pollRetries = RetryPolicy.forPolls(settings.errors());
         this.mailbox =
-                new Mailbox<>(factory.mostTasks() * MESSAGES_PER_TASK + MESSAGES_OF_APPLICATION, this::wakeIfBlocked);
+                new Mailbox<>(engine.maxTasks() * MESSAGES_PER_TASK + MESSAGES_OF_APPLICATION, this::wakeIfBlocked);
     }
 
     /** Makes the worker commit and close all its tasks, then end. Thread-safe. */
@@ -125,7 +124,23 @@ final class Worker {
 
     /** Assigns a task, which must not be open elsewhere. Ignored if the worker is closing. Thread-safe. */
     void take(TaskSpec task) {
-        mailbox.post(new WorkerMessage.Take(task));
+        mailbox.post(() -> receive(task));
+    }
+
+    private void receive(TaskSpec spec) {
+        if (closing) {
+            return; // the task is not open, so there is nothing to close
+        }
+        TaskId id = spec.id();
+        share.put(id, spec);
+        if (leaving.containsKey(id)) {
+            passOn(id);
+            return;
+        }
+        assignReader();
+        open(spec);
+        paused.pauseAll(spec.inputs().keySet());
+        arriving.add(id);
     }
 
     /**
@@ -134,17 +149,28 @@ final class Worker {
      * @param next receives the closed task, on the worker's thread
      */
     void give(TaskId task, Consumer<TaskSpec> next) {
-        mailbox.post(new WorkerMessage.Give(task, next));
+        mailbox.post(() -> {
+            leaving.computeIfAbsent(task, any -> new ArrayDeque<>()).add(next);
+            ifOpen(task, Task::requestClose);
+        });
     }
 
     /** Asks the worker to close an outgoing task immediately, without committing. Thread-safe. */
     void drop(TaskId task) {
-        mailbox.post(new WorkerMessage.Drop(task));
+        mailbox.post(() -> ifOpen(task, Task::drop));
+    }
+
+    private void ifOpen(TaskId id, Consumer<Task> action) {
+        ScheduledTask scheduled = tasks.get(id);
+        if (scheduled != null && !scheduled.task().isClosed()) {
+            action.accept(scheduled.task());
+            scheduled.changed();
+        }
     }
 
     /** Stops the worker once its tasks are handed over. Call {@link #give} for each of them first. Thread-safe. */
     void requestRetirement() {
-        mailbox.post(new WorkerMessage.Retire());
+        mailbox.post(() -> retiring = true);
     }
 
     /** Waits until it has ended, and returns whether it has. Thread-safe. */
@@ -178,7 +204,7 @@ final class Worker {
     /** Runs until all tasks are closed. Never throws. */
     void run() {
         try {
-            loop.run(this::start, this::isDone, this::step, () -> LastSteps.take(closings()));
+            loop.run(this::start, this::isDone, this::step, this::close);
         } finally {
             ended.countDown();
         }
@@ -186,7 +212,7 @@ final class Worker {
 
     /** Closes a worker that was never started. Called by the thread that would have started it. */
     void giveUp() {
-        support.lifecycle().workerEnded(name, closeAll(null));
+        services.supervisor().threadEnded(name, LastSteps.take(List.of(this::close), null));
         ended.countDown();
     }
 
@@ -207,15 +233,14 @@ final class Worker {
 
     private void open(TaskSpec planned) {
         TaskId id = planned.id();
-        Task task = factory.create(
+        Task task = engine.createTask(
                 planned,
                 new WorkerInput(reader),
-                event -> mailbox.post(new WorkerMessage.Answered(id, event)),
-                support);
-        var scheduled = new ScheduledTask(task, new TaskMeter(support.metrics(), id, name));
+                event -> mailbox.post(() -> ifOpen(id, open -> open.on(event, nowMs()))));
+        var scheduled = new ScheduledTask(task, new TaskMeter(services.metrics(), id, name));
         tasks.put(id, scheduled);
         round = List.copyOf(tasks.values());
-        support.localTasks().opened(task.view());
+        services.localTasks().opened(task.view());
         planned.inputs().keySet().forEach(partition -> byInput.put(partition, scheduled));
     }
 
@@ -269,13 +294,13 @@ final class Worker {
     private void reportReady() {
         if (!ready && tasks().stream().allMatch(Task::isStarted)) {
             ready = true;
-            support.lifecycle().ready(name);
+            services.supervisor().ready(name);
         }
         arriving.removeIf(id -> {
             Task task = task(id);
             boolean started = task != null && task.isStarted();
             if (started) {
-                support.lifecycle().ready(id.toString());
+                services.supervisor().ready(id.toString());
             }
             return started;
         });
@@ -309,7 +334,7 @@ final class Worker {
         round = List.copyOf(tasks.values());
         byInput.values().removeIf(other -> other == scheduled);
         paused.forget(planned(id).inputs().keySet());
-        support.board().moved(id);
+        services.board().moved(id);
         scheduled.meter().close();
         arriving.remove(id);
     }
@@ -319,7 +344,7 @@ final class Worker {
     }
 
     private void report(ScheduledTask scheduled, long nowMs) {
-        if (!scheduled.takeReportDue(nowMs, support.settings().pollMs())) {
+        if (!scheduled.takeReportDue(nowMs, settings.pollMs())) {
             return;
         }
         Task task = scheduled.task();
@@ -327,9 +352,9 @@ final class Worker {
         if (!task.isClosed()) {
             purge.note(task.id(), task::committedOffsets, nowMs);
         }
-        factory.offsetHistory().note(task::committedOffsets, task.isClosed());
+        engine.offsetHistory().note(task::committedOffsets, task.isClosed());
         TaskStatus status = task.status();
-        support.board().publish(new StatusBoard.TaskStatusReport(task.id(), status));
+        services.board().publish(task.id(), status);
         scheduled.meter().report(status.counters());
         scheduled.meter().reportDrops(task.drops());
         scheduled.meter().report(status.waiting(), task.openIterators());
@@ -337,16 +362,12 @@ final class Worker {
 
     /** Handles pending log responses and other messages, and returns whether there were any. */
     boolean takeAnswers() {
-        return mailbox.drain(this::handle);
+        return mailbox.drain(Runnable::run);
     }
 
     /** Returns monotonic time. */
     private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(support.clock().nanoTime());
-    }
-
-    private void handle(WorkerMessage message) {
-        message.match(handling);
+        return services.clock().monotonicMs();
     }
 
     private void beginClosing() {
@@ -359,7 +380,7 @@ final class Worker {
 
     /** Polls the reader, and returns whether any task's input changed. */
     private boolean read(Duration timeout) {
-        boolean open = !closing && !support.paused().getAsBoolean() && nowMs() >= readNotBeforeMs;
+        boolean open = !closing && !services.supervisor().isPaused() && nowMs() >= readNotBeforeMs;
         long shareBytes = INPUT_BUFFER_BYTES / Math.max(1, byInput.size());
         long spareBytes = INPUT_BUFFER_BYTES;
         for (ScheduledTask scheduled : round) {
@@ -373,7 +394,7 @@ final class Worker {
         paused.apply();
         try {
             List<FetchedRecords> polled = poll(timeout);
-            readFailures.succeeded();
+            pollRetries.succeeded();
             for (FetchedRecords fetched : polled) {
                 ScheduledTask scheduled = byInput.get(fetched.partition());
                 if (scheduled != null) {
@@ -421,17 +442,17 @@ final class Worker {
 
     /** Schedules a retry if the error is retriable or the user's handler asks for one; otherwise shuts down. */
     private void cannotRead(KafkaException cause, long nowMs) {
-        OptionalLong again = readFailures.readAgainAtMs(cause, nowMs);
-        if (again.isPresent()) {
-            LOG.warn("worker {} reads again in {} ms: {}", name, again.getAsLong() - nowMs, cause.toString());
-            readNotBeforeMs = again.getAsLong();
+        OptionalLong backoffMs = pollRetries.backoffMs(cause, nowMs);
+        if (backoffMs.isPresent()) {
+            LOG.warn("worker {} reads again in {} ms: {}", name, backoffMs.getAsLong(), cause.toString());
+            readNotBeforeMs = nowMs + backoffMs.getAsLong();
             return;
         }
         StreamsException failure =
                 new StreamsException("worker " + name + " cannot read its inputs: " + cause.getMessage(), cause);
-        if (support.judge().judge(failure) == StreamThreadExceptionResponse.REPLACE_THREAD) {
-            LOG.warn("worker {} reads again in {} ms", name, support.settings().retryBackoffMs(), failure);
-            readNotBeforeMs = nowMs + support.settings().retryBackoffMs();
+        if (services.supervisor().shouldRetry(failure)) {
+            LOG.warn("worker {} reads again in {} ms", name, settings.retryBackoffMs(), failure);
+            readNotBeforeMs = nowMs + settings.retryBackoffMs();
         }
     }
 
@@ -456,7 +477,7 @@ final class Worker {
 
     private Duration untilNextDeadline() {
         long nowMs = nowMs();
-        long deadlineMs = Math.min(nowMs + support.settings().pollMs(), commits.nextDueMs());
+        long deadlineMs = Math.min(nowMs + settings.pollMs(), commits.nextDueMs());
         for (ScheduledTask scheduled : round) {
             deadlineMs = Math.min(deadlineMs, scheduled.task().nextDeadlineMs(roundStartMs));
         }
@@ -465,78 +486,19 @@ final class Worker {
 
     private void judge(ScheduledTask scheduled, TaskFailure failure) {
         Task task = scheduled.task();
-        StreamThreadExceptionResponse response = support.judge().judge(failure);
-        if (response == StreamThreadExceptionResponse.REPLACE_THREAD && !closing && !task.isClosed()) {
-            long backoffMs = scheduled.noteFailure() ? 0 : support.settings().retryBackoffMs();
+        if (services.supervisor().shouldRetry(failure) && !closing && !task.isClosed()) {
+            long backoffMs = scheduled.noteFailure() ? 0 : settings.retryBackoffMs();
             LOG.warn("task {} tries again in {} ms", task.id(), backoffMs, failure);
             task.resume(nowMs() + backoffMs);
         }
     }
 
-    /** Closes the tasks and the reader without committing. Returns {@code earlier}, or else the first failure. */
-    @Nullable
-    RuntimeException closeAll(@Nullable RuntimeException earlier) {
-        return LastSteps.take(closings(), earlier);
-    }
-
-    private List<Runnable> closings() {
-        List<Runnable> closings = new ArrayList<>();
-        tasks().forEach(task -> closings.add(task::close));
-        round.forEach(scheduled -> closings.add(scheduled.meter()::close));
-        closings.add(reader::close);
-        return closings;
-    }
-
-    private final class Handling implements WorkerMessage.Cases {
-        @Override
-        public void answered(WorkerMessage.Answered message) {
-            ScheduledTask scheduled = tasks.get(message.task());
-            if (scheduled != null && !scheduled.task().isClosed()) {
-                scheduled.task().on(message.event(), nowMs());
-                scheduled.changed();
-            }
-        }
-
-        @Override
-        public void take(WorkerMessage.Take message) {
-            if (closing) {
-                return; // the task is not open, so there is nothing to close
-            }
-            TaskSpec planned = message.task();
-            TaskId id = planned.id();
-            share.put(id, planned);
-            if (leaving.containsKey(id)) {
-                passOn(id);
-                return;
-            }
-            assignReader();
-            open(planned);
-            planned.inputs().keySet().forEach(partition -> paused.want(partition, false));
-            paused.apply();
-            arriving.add(id);
-        }
-
-        @Override
-        public void give(WorkerMessage.Give message) {
-            leaving.computeIfAbsent(message.task(), any -> new ArrayDeque<>()).add(message.next());
-            Task task = task(message.task());
-            if (task != null) {
-                task.requestClose();
-            }
-        }
-
-        @Override
-        public void drop(WorkerMessage.Drop message) {
-            ScheduledTask scheduled = tasks.get(message.task());
-            if (scheduled != null) {
-                scheduled.task().drop();
-                scheduled.changed();
-            }
-        }
-
-        @Override
-        public void retire() {
-            retiring = true;
-        }
+    /** Closes the tasks and the reader without committing, then throws the first failure, if any. */
+    void close() {
+        List<Runnable> steps = new ArrayList<>();
+        tasks().forEach(task -> steps.add(task::close));
+        round.forEach(scheduled -> steps.add(scheduled.meter()::close));
+        steps.add(reader::close);
+        LastSteps.take(steps);
     }
 }

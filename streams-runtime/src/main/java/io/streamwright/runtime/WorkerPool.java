@@ -2,11 +2,13 @@ package io.streamwright.runtime;
 
 import com.google.common.collect.ImmutableList;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.log.GroupMembership;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.TaskHolder;
 import io.streamwright.runtime.query.WorkerTasks;
+import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.standby.Standbys;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -34,13 +35,14 @@ import org.slf4j.LoggerFactory;
  */
 final class WorkerPool implements TaskHolder {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
+    private static final String ASSIGNMENT = "assignment";
 
     private final String namePrefix;
-    private final Function<String, Worker> maker;
-    private final Lifecycle lifecycle;
+    private final Engine engine;
+    private final Supervisor supervisor;
     private final LayoutTracker plan;
     private final Standbys standbys;
-    private final Runnable onReleased;
+    private final GroupMembership membership;
     /** The current or destination worker of each task, including tasks being revoked. */
     private final Map<TaskId, Worker> homes = new HashMap<>();
     /** Each task with the inputs it had when it was assigned. */
@@ -62,31 +64,20 @@ final class WorkerPool implements TaskHolder {
 
     private boolean started;
 
-    /**
-     * Creates a pool with one idle worker, which waits for {@link #start}.
-     *
-     * @param maker creates a worker with the given name
-     * @param onReleased called when the last revoked task has closed, on a worker thread and outside the lock
-     */
-    WorkerPool(
-            LayoutTracker plan,
-            WorkerSettings settings,
-            Function<String, Worker> maker,
-            Lifecycle lifecycle,
-            Standbys standbys,
-            Runnable onReleased) {
-        this.plan = plan;
+    /** Creates a pool with one idle worker, which waits for {@link #start}. */
+    WorkerPool(Engine engine, LayoutTracker plan, Standbys standbys, GroupMembership membership) {
+        WorkerSettings settings = engine.services().settings().workers();
+        this.engine = engine;
+        this.supervisor = engine.services().supervisor();
         this.namePrefix = settings.namePrefix();
         this.wantedWorkers = settings.count();
-        this.maker = maker;
-        this.lifecycle = lifecycle;
+        this.plan = plan;
         this.standbys = standbys;
-        this.onReleased = onReleased;
+        this.membership = membership;
         if (!plan.tasks().isEmpty()) {
-            lifecycle.awaitGroup();
-            String name = freeName();
-            Worker first = maker.apply(name);
-            lifecycle.workersStarting(Set.of(name));
+            supervisor.rebalanceUntilReady(Set.of(ASSIGNMENT));
+            var first = new Worker(freeName(), List.of(), engine);
+            supervisor.addInitialThread(first.name());
             admit(first);
         }
     }
@@ -125,7 +116,7 @@ final class WorkerPool implements TaskHolder {
         for (TaskId task : new TreeSet<>(wanted)) {
             if (!homes.containsKey(task)) {
                 coming.add(task);
-            } else if (leaving.contains(task) || !planned(task).equals(taken.get(task))) {
+            } else if (leaving.contains(task) || !plan.task(task).equals(taken.get(task))) {
                 returning.add(task); // reopens with its current inputs
             }
         }
@@ -138,7 +129,7 @@ final class WorkerPool implements TaskHolder {
                 .toList()
                 .forEach(task -> letGo(task, false));
         standbys.follow(standby);
-        lifecycle.groupDecided();
+        supervisor.ready(ASSIGNMENT);
     }
 
     private void requireKnown(Set<TaskId> given) {
@@ -157,7 +148,7 @@ final class WorkerPool implements TaskHolder {
             lost.add(task);
             letGo(task, true);
         });
-        lifecycle.awaitGroup();
+        supervisor.rebalanceUntilReady(Set.of(ASSIGNMENT));
     }
 
     @Override
@@ -187,20 +178,20 @@ final class WorkerPool implements TaskHolder {
     /** Creates a worker and registers it with the life cycle; empty if the application is closing. */
     private Optional<Worker> join() {
         String name = freeName();
-        if (!lifecycle.workerJoining(name)) {
+        if (!supervisor.tryAddThread(name)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(maker.apply(name));
+            return Optional.of(new Worker(name, List.of(), engine));
         } catch (Throwable e) {
-            lifecycle.workerEnded(name, null);
+            supervisor.threadEnded(name, null);
             throw e;
         }
     }
 
     /** A concurrent close may have missed a newly added worker. */
     private void closeIfMissed(Worker made) {
-        if (!lifecycle.state().isRunningOrRebalancing()) {
+        if (!supervisor.isActive()) {
             made.requestClose();
         }
     }
@@ -209,10 +200,10 @@ final class WorkerPool implements TaskHolder {
         if (coming.isEmpty()) {
             return;
         }
-        lifecycle.moving(coming.stream().map(TaskId::toString).collect(Collectors.toUnmodifiableSet()));
+        supervisor.rebalanceUntilReady(coming.stream().map(TaskId::toString).collect(Collectors.toUnmodifiableSet()));
         for (TaskId task : coming) {
             Worker home = idlest(workers, Map.of());
-            TaskSpec planned = planned(task);
+            TaskSpec planned = plan.task(task);
             homes.put(task, home);
             taken.put(task, planned);
             standbys.release(task, () -> home.take(planned));
@@ -226,7 +217,7 @@ final class WorkerPool implements TaskHolder {
         }
         boolean first = leaving.add(task);
         if (first) {
-            lifecycle.leaving(task.toString());
+            supervisor.ready(task.toString());
             home.give(task, this::released);
         }
         if (atOnce) {
@@ -249,19 +240,16 @@ final class WorkerPool implements TaskHolder {
             last = leaving.isEmpty();
         }
         if (last) {
-            onReleased.run();
+            membership.requestRound(); // outside the lock, which the rebalance needs
         }
-    }
-
-    private TaskSpec planned(TaskId task) {
-        return Objects.requireNonNull(plan.tasks().get(task), () -> "no task " + task);
     }
 
     private TaskSpec taken(TaskId task) {
         return Objects.requireNonNull(taken.get(task), () -> "task " + task + " was not taken up");
     }
 
-    synchronized int wantedWorkers() {
+    @Override
+    public synchronized int wantedWorkers() {
         return wantedWorkers;
     }
 
@@ -346,7 +334,8 @@ final class WorkerPool implements TaskHolder {
         if (moves.isEmpty()) {
             return;
         }
-        lifecycle.moving(moves.keySet().stream().map(TaskId::toString).collect(Collectors.toUnmodifiableSet()));
+        supervisor.rebalanceUntilReady(
+                moves.keySet().stream().map(TaskId::toString).collect(Collectors.toUnmodifiableSet()));
         moves.forEach((task, target) -> {
             Worker home = homes.put(task, target);
             if (home == null) {

@@ -7,7 +7,6 @@ import java.io.File;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +38,7 @@ public record TaskEnvironment(
 
     /** Returns monotonic time in milliseconds, for measuring durations. */
     long monotonicMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+        return clock.monotonicMs();
     }
 
     Serde<?> requiredKeySerde() {

@@ -14,6 +14,7 @@ import io.streamwright.processor.TaskId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -77,6 +78,10 @@ public final class LayoutTracker {
 
     public Map<TaskId, TaskSpec> tasks() {
         return snapshot.tasks();
+    }
+
+    public TaskSpec task(TaskId id) {
+        return Objects.requireNonNull(tasks().get(id), () -> "the topology has no task " + id);
     }
 
     /** Returns the topics that the plan reads through patterns. */

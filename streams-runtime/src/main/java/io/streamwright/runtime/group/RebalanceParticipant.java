@@ -3,12 +3,14 @@ package io.streamwright.runtime.group;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.assign.GroupFormat;
 import io.streamwright.assign.GroupLeader;
+import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.MemberState;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.reading.Supervisor;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,8 +19,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,11 +35,10 @@ public final class RebalanceParticipant implements GroupParticipant {
     private static final Duration METADATA_BACKOFF = Duration.ofSeconds(1);
 
     private final String applicationId;
-    private final Description description;
+    private final Instance instance;
+    private final Member local;
     private final GroupLeader leader;
-    private final Predicate<MemberAssignment> onPart;
-    private final Predicate<RuntimeException> onRefusal;
-    private final Consumer<RuntimeException> onEnd;
+    private final Supervisor supervisor;
     private final Clock clock;
     private final CountDownLatch stopTold = new CountDownLatch(1);
     private String stop = "";
@@ -52,31 +51,20 @@ public final class RebalanceParticipant implements GroupParticipant {
     private OptionalLong nextRoundNanos = OptionalLong.empty();
     /** Whether a standby has caught up since the last subscription was sent. */
     private boolean caughtUp;
-    // The thread inside the exception handler, if any. Volatile: read by any thread.
-    private volatile @Nullable Thread asking;
 
-    /**
-     * Creates a participant, whose workers are attached later by {@link #begin}.
-     *
-     * @param onPart prepares for an assignment before the workers get it; returns false to request another rebalance,
-     *     or throws a {@link StreamsException} to stop the application
-     * @param onRefusal asks the uncaught exception handler whether to continue, and stops the application if not
-     * @param onEnd stops the application after a group-wide shutdown request or a membership failure
-     */
+    /** Creates a participant, whose workers are attached later by {@link #begin}. */
     public RebalanceParticipant(
             String applicationId,
-            Description description,
+            Instance instance,
+            Member local,
             GroupLeader leader,
-            Predicate<MemberAssignment> onPart,
-            Predicate<RuntimeException> onRefusal,
-            Consumer<RuntimeException> onEnd,
+            Supervisor supervisor,
             Clock clock) {
         this.applicationId = applicationId;
-        this.description = description;
+        this.instance = instance;
+        this.local = local;
         this.leader = leader;
-        this.onPart = onPart;
-        this.onRefusal = onRefusal;
-        this.onEnd = onEnd;
+        this.supervisor = supervisor;
         this.clock = clock;
     }
 
@@ -126,7 +114,8 @@ public final class RebalanceParticipant implements GroupParticipant {
         caughtUp = false;
         Set<TaskId> held = holder == null ? Set.of() : holder.held();
         Set<TaskId> present = holder == null ? Set.of() : holder.present();
-        return GroupFormat.write(description.of(generation, held, present, stop));
+        Instance current = holder == null ? instance : instance.with(holder.wantedWorkers());
+        return GroupFormat.write(new MemberState(current, generation, held, local.positions(present), stop));
     }
 
     @Override
@@ -156,7 +145,7 @@ public final class RebalanceParticipant implements GroupParticipant {
 
     private void take(int newGeneration, MemberAssignment part) {
         if (!part.refusal().isEmpty()) {
-            onEnd.accept(new StreamsException(
+            supervisor.shutDown(new StreamsException(
                     "this instance cannot join application " + applicationId + ": " + part.refusal()));
             return;
         }
@@ -165,7 +154,7 @@ public final class RebalanceParticipant implements GroupParticipant {
             if (!stop.isEmpty()) {
                 return; // this instance requested the shutdown and is already stopping
             }
-            onEnd.accept(new StreamsException(
+            supervisor.shutDown(new StreamsException(
                     "an instance of application " + applicationId + " asked all of them to shut down: " + part.stop()));
             return;
         }
@@ -186,7 +175,7 @@ public final class RebalanceParticipant implements GroupParticipant {
 
     private boolean prepare(MemberAssignment part) {
         try {
-            if (onPart.test(part)) {
+            if (local.prepare(part)) {
                 return true;
             }
             LOG.warn(
@@ -195,41 +184,20 @@ public final class RebalanceParticipant implements GroupParticipant {
                     part.active());
             nextRoundNanos = OptionalLong.of(clock.nanoTime() + METADATA_BACKOFF.toNanos());
         } catch (StreamsException failure) {
-            end(failure);
+            supervisor.fatal(failure);
         }
         return false;
     }
 
     @Override
     public boolean refused(RuntimeException cause) {
-        return askHandler(new StreamsException(
+        return supervisor.shouldRetry(new StreamsException(
                 "application " + applicationId + " cannot stay in its group: " + cause.getMessage(), cause));
-    }
-
-    /** Reports a fatal failure to the handler, and stops the application regardless of its response. */
-    public void end(RuntimeException failure) {
-        if (askHandler(failure)) {
-            onEnd.accept(failure);
-        }
-    }
-
-    private boolean askHandler(RuntimeException failure) {
-        asking = Thread.currentThread();
-        try {
-            return onRefusal.test(failure);
-        } finally {
-            asking = null;
-        }
-    }
-
-    /** Returns whether the calling thread is inside the exception handler, where it must not await shutdown. */
-    public boolean isAskedByThisThread() {
-        return Thread.currentThread() == asking;
     }
 
     @Override
     public void failed(RuntimeException cause) {
-        end(new StreamsException(
+        supervisor.fatal(new StreamsException(
                 "application " + applicationId + " is no member of its group any more: " + cause.getMessage(), cause));
     }
 
@@ -245,15 +213,16 @@ public final class RebalanceParticipant implements GroupParticipant {
         }
     }
 
-    /** Builds this instance's subscription data. Must be thread-safe. */
-    @FunctionalInterface
-    public interface Description {
+    /** The local state behind the participant. Must be thread-safe. */
+    public interface Member {
+        /** Returns the sum of the changelog positions of each task with local state, except for those in use. */
+        Map<TaskId, Long> positions(Set<TaskId> inUse);
 
         /**
-         * Returns the current subscription data; see {@link MemberState} for its fields.
+         * Prepares for an assignment before the workers get it. Returns false to request another rebalance.
          *
-         * @param present the tasks whose stores must not be inspected, because a worker may have them open
+         * @throws StreamsException to stop the application
          */
-        MemberState of(int generation, Set<TaskId> held, Set<TaskId> present, String stop);
+        boolean prepare(MemberAssignment assignment);
     }
 }

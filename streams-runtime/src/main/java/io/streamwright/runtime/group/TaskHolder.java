@@ -12,6 +12,9 @@ public interface TaskHolder {
     /** Returns the tasks whose stores are open or about to open, including lost tasks that are still closing. */
     Set<TaskId> present();
 
+    /** Returns how many workers the instance runs, given enough tasks. */
+    int wantedWorkers();
+
     /**
      * Applies an assignment: opens new tasks, and commits and closes revoked ones.
      *

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -87,7 +86,7 @@ public final class OffsetHistory {
      */
     public void note(Supplier<Map<TopicPartition, Long>> committed, boolean isFinal) {
         if (topics.expiresOffsets()) {
-            update(committed.get(), isFinal, TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()));
+            update(committed.get(), isFinal, clock.monotonicMs());
         }
     }
 

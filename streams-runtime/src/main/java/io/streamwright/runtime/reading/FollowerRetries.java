@@ -6,6 +6,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.transaction.ErrorRules;
+import io.streamwright.transaction.RetryPolicy;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retries the failed steps of the standby and the global loop. Errors of the log are retried as {@link ReadFailures}
+ * Retries the failed steps of the standby and the global loop. Errors of the log are retried as {@link RetryPolicy}
  * allows, and everything else if the uncaught exception handler says so.
  *
  * <p>Owner: the loop. Any thread may call {@link #wakeup}.
@@ -28,8 +29,8 @@ public final class FollowerRetries {
 
     private final Supplier<String> subject;
     private final ErrorRules errors;
-    private final RunLoop.Supervisor supervisor;
-    private final ReadFailures readFailures;
+    private final Supervisor supervisor;
+    private final RetryPolicy pollRetries;
     private final Semaphore wakeups = new Semaphore(0);
     private long notBeforeMs = Long.MIN_VALUE;
     private boolean justFailed;
@@ -39,11 +40,11 @@ public final class FollowerRetries {
      *
      * @param subject names the topics in messages
      */
-    public FollowerRetries(Supplier<String> subject, ErrorRules errors, RunLoop.Supervisor supervisor) {
+    public FollowerRetries(Supplier<String> subject, ErrorRules errors, Supervisor supervisor) {
         this.subject = subject;
         this.errors = errors;
         this.supervisor = supervisor;
-        this.readFailures = new ReadFailures(errors);
+        this.pollRetries = RetryPolicy.forPolls(errors);
     }
 
     /** Runs a step, or waits for up to {@code maxWaitMs} during a backoff. Returns whether the step worked or failed. */
@@ -59,7 +60,7 @@ public final class FollowerRetries {
             boolean worked = step.getAsBoolean();
             // The poll that follows a failure returns before the log has responded, so it proves nothing.
             if (!justFailed) {
-                readFailures.succeeded();
+                pollRetries.succeeded();
             }
             justFailed = false;
             return worked;
@@ -78,7 +79,7 @@ public final class FollowerRetries {
             LOG.debug("reading {} was interrupted", subject.get(), error); // the run loop clears and reports it
         } else if (error instanceof StoreInvariantException invariant) {
             notBeforeMs = STOPPED;
-            supervisor.failed(invariant);
+            supervisor.fatal(invariant);
         } else if (error instanceof StreamsException own) {
             askHandler(own, nowMs);
         } else if (error instanceof KafkaException ofLog) {
@@ -89,9 +90,9 @@ public final class FollowerRetries {
     }
 
     private void cannotRead(KafkaException cause, long nowMs) {
-        OptionalLong again = readFailures.readAgainAtMs(cause, nowMs);
-        if (again.isPresent()) {
-            notBeforeMs = again.getAsLong();
+        OptionalLong backoffMs = pollRetries.backoffMs(cause, nowMs);
+        if (backoffMs.isPresent()) {
+            notBeforeMs = nowMs + backoffMs.getAsLong();
             LOG.warn("{} are read again in {} ms: {}", subject.get(), notBeforeMs - nowMs, cause.toString());
             return;
         }
@@ -104,7 +105,7 @@ public final class FollowerRetries {
 
     private void askHandler(StreamsException failure, long nowMs) {
         notBeforeMs = STOPPED;
-        if (supervisor.retries(failure)) {
+        if (supervisor.shouldRetry(failure)) {
             LOG.warn("{} are read again in {} ms", subject.get(), errors.retryBackoffMs(), failure);
             resume(nowMs + errors.retryBackoffMs());
         }

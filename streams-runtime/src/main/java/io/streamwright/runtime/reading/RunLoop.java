@@ -41,9 +41,9 @@ public final class RunLoop {
             RuntimeException fatal = e instanceof RuntimeException unchecked
                     ? unchecked
                     : new StreamsException("thread " + name + " failed: " + e, e);
-            failure = LastSteps.take(List.of(() -> supervisor.failed(fatal)), fatal);
+            failure = LastSteps.take(List.of(() -> supervisor.fatal(fatal)), fatal);
         } finally {
-            supervisor.ended(name, LastSteps.take(List.of(close), failure));
+            supervisor.threadEnded(name, LastSteps.take(List.of(close), failure));
         }
     }
 
@@ -57,17 +57,5 @@ public final class RunLoop {
     /** Returns whether the calling thread is the loop's. */
     public boolean isCurrent() {
         return Thread.currentThread() == thread;
-    }
-
-    /** The application, as a loop reports to it. Thread-safe. */
-    public interface Supervisor {
-        /** Asks the uncaught exception handler. Returns true to retry; otherwise the application is shutting down. */
-        boolean retries(RuntimeException failure);
-
-        /** Shows a failure that ends the loop to the handler, and shuts the application down whatever it responds. */
-        void failed(RuntimeException failure);
-
-        /** The loop has released its resources. */
-        void ended(String loop, @Nullable RuntimeException failure);
     }
 }

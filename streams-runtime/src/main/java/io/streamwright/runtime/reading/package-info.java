@@ -1,7 +1,7 @@
 /**
- * Shared parts of the threads that read the log: the run loop, paused partitions and retries.
+ * Shared parts of the threads that read the log: the run loop, its supervisor and retries.
  *
- * <p>Runs on the reading thread. May use {@code task.input}, {@code transaction} and {@code log}.
+ * <p>Runs on the reading thread. May use {@code transaction} and {@code log}.
  */
 @NullMarked
 package io.streamwright.runtime.reading;

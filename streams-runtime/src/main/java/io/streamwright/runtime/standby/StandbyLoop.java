@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -156,6 +155,6 @@ final class StandbyLoop {
     }
 
     private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(settings.clock().nanoTime());
+        return settings.clock().monotonicMs();
     }
 }

@@ -34,7 +34,7 @@ final class StandbyProgress implements ChangelogFollower.Listener {
     void opened(StandbyTask task) {
         task.replicas().forEach(store -> store.partitions().forEach(changelog -> byChangelog.put(changelog, task)));
         support.localState().reached(task.id(), task.positions());
-        support.onOpen().accept(task.view());
+        support.localTasks().opened(task.view());
     }
 
     @Override

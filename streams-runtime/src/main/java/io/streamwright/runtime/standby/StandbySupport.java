@@ -2,17 +2,15 @@ package io.streamwright.runtime.standby;
 
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
-import io.streamwright.runtime.reading.RunLoop;
-import io.streamwright.store.view.TaskView;
+import io.streamwright.runtime.query.LocalTasks;
+import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.transaction.ErrorRules;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
  * The settings and application services used by the standby loop.
  *
- * @param onOpen registers an opened task's view for queries
  * @param onCaughtUp called when a task's lag falls to {@code acceptable.recovery.lag} or below
  */
 public record StandbySupport(
@@ -20,9 +18,9 @@ public record StandbySupport(
         Function<TaskId, StandbyTask> opener,
         LocalState localState,
         StandbyReports reports,
-        Consumer<TaskView> onOpen,
+        LocalTasks localTasks,
         Runnable onCaughtUp,
-        RunLoop.Supervisor supervisor) {
+        Supervisor supervisor) {
 
     /**
      * The settings of the standby loop.

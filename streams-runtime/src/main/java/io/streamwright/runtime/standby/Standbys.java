@@ -4,7 +4,6 @@ import io.streamwright.log.LogClient;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.processor.TaskId;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** This instance's standby tasks. Their thread starts when the first one is assigned. Thread-safe. */
@@ -12,20 +11,13 @@ public final class Standbys {
     private final String name;
     private final LogClient log;
     private final StandbySupport support;
-    private final Predicate<String> joins;
     private @Nullable StandbyLoop loop;
     private boolean closed;
 
-    /**
-     * Creates an empty set of standbys.
-     *
-     * @param joins registers the thread by name before it starts; returns false if the application is shutting down
-     */
-    public Standbys(String name, LogClient log, StandbySupport support, Predicate<String> joins) {
+    public Standbys(String name, LogClient log, StandbySupport support) {
         this.name = name;
         this.log = log;
         this.support = support;
-        this.joins = joins;
     }
 
     /** Returns the name of its thread. */
@@ -37,7 +29,7 @@ public final class Standbys {
     public synchronized void follow(Set<TaskId> tasks) {
         StandbyLoop running = loop;
         if (running == null) {
-            if (tasks.isEmpty() || closed || !joins.test(name)) {
+            if (tasks.isEmpty() || closed || !support.supervisor().tryAddThread(name)) {
                 return;
             }
             running = made();
@@ -51,7 +43,7 @@ public final class Standbys {
         try {
             return new StandbyLoop(name, log, support);
         } catch (Throwable e) {
-            support.supervisor().ended(name, null); // else the application would wait for it when it ends
+            support.supervisor().threadEnded(name, null); // else the application would wait for it when it ends
             throw e;
         }
     }

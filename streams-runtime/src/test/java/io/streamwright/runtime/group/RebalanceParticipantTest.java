@@ -7,10 +7,10 @@ import io.streamwright.assign.GroupFormat;
 import io.streamwright.assign.GroupLeader;
 import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberAssignment;
-import io.streamwright.assign.MemberState;
 import io.streamwright.assign.Placement;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.reading.Supervisor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,31 +25,23 @@ final class RebalanceParticipantTest {
 
     private final List<RuntimeException> ends = new ArrayList<>();
     private final List<Set<TaskId>> runs = new ArrayList<>();
-    private final List<Boolean> asked = new ArrayList<>();
+    private final List<RuntimeException> asked = new ArrayList<>();
     private final List<Set<TaskId>> untouchable = new ArrayList<>();
     private final RebalanceParticipant seat = seat("mine");
-
-    private RebalanceParticipant seatThatAsks() {
-        return seat;
-    }
 
     private RebalanceParticipant seat(String program) {
         Instance instance = new Instance(new UUID(1, 2), 1, "", "", Map.of(), program);
         RebalanceParticipant made = new RebalanceParticipant(
                 "app",
-                (generation, held, present, stop) -> {
-                    untouchable.add(present);
-                    return new MemberState(instance, generation, held, Map.of(), stop);
-                },
+                instance,
+                new Holder(),
                 new GroupLeader(
                         members ->
                                 Placement.of(Map.of(members.keySet().iterator().next(), TASKS)),
                         Set::of,
                         Clock.system(),
                         program),
-                part -> TASKS.containsAll(part.active()),
-                refusal -> asked.add(seatThatAsks().isAskedByThisThread()),
-                ends::add,
+                new Holder(),
                 Clock.system());
         made.begin(new Holder());
         return made;
@@ -106,7 +98,7 @@ final class RebalanceParticipantTest {
     void failedMembership_reachesTheHandlerAndEndsWhateverItAnswers() {
         seat.failed(new IllegalStateException("fenced"));
 
-        assertThat(asked).containsExactly(true);
+        assertThat(asked).isEqualTo(ends);
         assertThat(ends).singleElement().asString().contains("fenced");
     }
 
@@ -117,16 +109,42 @@ final class RebalanceParticipantTest {
         assertThat(GroupFormat.readPart(parts.get("member"), "another")).isEmpty();
     }
 
-    /** A program that closes the application when it is asked would otherwise wait for itself. */
     @Test
-    void whoeverAsksTheProgram_isKnown() {
-        assertThat(seat.refused(new IllegalStateException("no right"))).isTrue();
-        assertThat(asked).containsExactly(true);
-        assertThat(seat.isAskedByThisThread()).isFalse();
+    void deniedAccess_isRetriedIfTheHandlerSaysSo() {
+        assertThat(seat.refused(new IllegalStateException("no ACL"))).isTrue();
+
+        assertThat(asked).singleElement().asString().contains("no ACL");
+        assertThat(ends).isEmpty();
     }
 
-    /** Notes what is to be run. Owner: the test. */
-    private final class Holder implements TaskHolder {
+    /** Records the participant's calls. */
+    private final class Holder implements TaskHolder, RebalanceParticipant.Member, Supervisor {
+        @Override
+        public Map<TaskId, Long> positions(Set<TaskId> inUse) {
+            untouchable.add(inUse);
+            return Map.of();
+        }
+
+        @Override
+        public boolean prepare(MemberAssignment assignment) {
+            return TASKS.containsAll(assignment.active());
+        }
+
+        @Override
+        public boolean shouldRetry(RuntimeException failure) {
+            return asked.add(failure);
+        }
+
+        @Override
+        public void shutDown(RuntimeException failure) {
+            ends.add(failure);
+        }
+
+        @Override
+        public int wantedWorkers() {
+            return 1;
+        }
+
         @Override
         public Set<TaskId> held() {
             return Set.of();

@@ -10,7 +10,8 @@ import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.processor.TaskId;
-import io.streamwright.runtime.reading.RunLoop;
+import io.streamwright.runtime.query.LocalTasks;
+import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
@@ -59,25 +60,24 @@ final class StandbysTest {
                         opener,
                         new LocalState(directory, () -> Set.of(TASK), task -> 0),
                         new StandbyReports(),
-                        view -> {},
+                        new LocalTasks(),
                         () -> {},
-                        new Retrying()),
-                name -> true);
+                        new Retrying()));
     }
 
-    private final class Retrying implements RunLoop.Supervisor {
+    private final class Retrying implements Supervisor {
         @Override
-        public boolean retries(RuntimeException failure) {
+        public boolean shouldRetry(RuntimeException failure) {
             return true;
         }
 
         @Override
-        public void failed(RuntimeException failure) {
+        public void shutDown(RuntimeException failure) {
             ended.completeExceptionally(failure);
         }
 
         @Override
-        public void ended(String loop, @Nullable RuntimeException failure) {
+        public void threadEnded(String loop, @Nullable RuntimeException failure) {
             ended.complete(failure);
         }
     }

@@ -1,4 +1,4 @@
-package io.streamwright.runtime.reading;
+package io.streamwright.runtime;
 
 import io.streamwright.log.LogReader;
 import java.util.ArrayList;
@@ -10,24 +10,24 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Tracks the partitions that are paused because their task is not ready or its buffer is full. Confined to the worker.
  */
-public final class PausedInputs {
+final class PausedInputs {
     private final LogReader reader;
     private final Set<TopicPartition> paused = new HashSet<>();
     private final List<TopicPartition> toPause = new ArrayList<>();
     private final List<TopicPartition> toResume = new ArrayList<>();
 
-    public PausedInputs(LogReader reader) {
+    PausedInputs(LogReader reader) {
         this.reader = reader;
     }
 
     /** Pauses the partitions immediately. */
-    public void pauseAll(Set<TopicPartition> partitions) {
+    void pauseAll(Set<TopicPartition> partitions) {
         partitions.forEach(partition -> want(partition, false));
         apply();
     }
 
     /** Notes whether records of a partition are wanted; takes effect with {@link #apply}. */
-    public void want(TopicPartition partition, boolean wanted) {
+    void want(TopicPartition partition, boolean wanted) {
         if (wanted && paused.remove(partition)) {
             toResume.add(partition);
         } else if (!wanted && paused.add(partition)) {
@@ -36,14 +36,14 @@ public final class PausedInputs {
     }
 
     /** Stops tracking partitions that are no longer assigned. */
-    public void forget(Set<TopicPartition> partitions) {
+    void forget(Set<TopicPartition> partitions) {
         paused.removeAll(partitions);
         toPause.removeAll(partitions);
         toResume.removeAll(partitions);
     }
 
     /** Pauses and resumes what {@link #want} has noted. */
-    public void apply() {
+    void apply() {
         if (!toPause.isEmpty()) {
             reader.pause(toPause);
             toPause.clear();

@@ -1,4 +1,4 @@
-package io.streamwright.runtime.reading;
+package io.streamwright.runtime;
 
 import io.streamwright.log.LogReader;
 import io.streamwright.task.input.TaskInput;
@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /** Gives tasks access to their worker's reader, on the worker's thread. */
-public record WorkerInput(LogReader reader) implements TaskInput {
+record WorkerInput(LogReader reader) implements TaskInput {
     @Override
     public void seek(TopicPartition partition, long offset) {
         reader.seek(partition, offset);

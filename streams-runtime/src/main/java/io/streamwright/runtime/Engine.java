@@ -1,0 +1,193 @@
+package io.streamwright.runtime;
+
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.assign.TaskSpec;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.WriterLoad;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.BlockingCalls;
+import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.offsets.OffsetHistory;
+import io.streamwright.runtime.topics.RepartitionPurge;
+import io.streamwright.runtime.topics.TopicSetup;
+import io.streamwright.store.TaskStore;
+import io.streamwright.task.GlobalTask;
+import io.streamwright.task.StandbyTask;
+import io.streamwright.task.Task;
+import io.streamwright.task.TaskDefinition;
+import io.streamwright.task.input.TaskInput;
+import io.streamwright.task.time.TimeSettings;
+import io.streamwright.task.time.UpstreamMonitor;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.TopologyNode;
+import io.streamwright.transaction.TransactionEvent;
+import io.streamwright.transaction.TransactionResources;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a topology's tasks for a member of the group: holds the global stores and the watermarks, and connects new tasks
+ * to them and to the log. It starts no thread: {@link RunningApp} adds those, and {@link SteppedApp} steps it instead.
+ */
+final class Engine {
+    /** How long one attempt to open a transactional id may take before it is retried. */
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final int MAX_ADDED_TASKS = 10_000;
+
+    private final AppServices services;
+    private final RuntimeSettings settings;
+    private final TaskDefinitions definitions;
+    private final LogClient log;
+    private final TopicSetup topics;
+    private final GroupMembership membership;
+    private final int initialTasks;
+    private final UpstreamMonitor upstream;
+    private final Optional<GlobalLoop> globalLoop;
+
+    /**
+     * Opens the global stores, if the topology has any. The caller must run or close their loop.
+     *
+     * @param sampler reads the progress of upstream tasks in the background; null if the engine is stepped
+     */
+    Engine(
+            AppServices services,
+            TaskDefinitions definitions,
+            LogClient log,
+            TopicSetup topics,
+            Supplier<TaskLayout> layout,
+            GroupMembership membership,
+            @Nullable BlockingCalls sampler,
+            Cleanup cleanup) {
+        this.services = services;
+        this.settings = services.settings();
+        this.definitions = definitions;
+        this.log = log;
+        this.topics = topics;
+        this.membership = membership;
+        this.initialTasks = layout.get().tasks().size();
+        boolean partitioned =
+                layout.get().tasks().stream().anyMatch(task -> task.id().partition() > 0);
+        TimeSettings time = settings.task().time();
+        this.upstream = new UpstreamMonitor(
+                services.topology(),
+                () -> layout.get().tasks(),
+                settings.applicationId(),
+                sampler == null ? time.forDriver(partitioned) : time,
+                log.topics(),
+                services.clock(),
+                sampler);
+        Optional<GlobalTask> globalTask = definitions.openGlobal();
+        globalTask.ifPresent(task -> cleanup.add(task::close)); // not by its loop, since workers may still be reading
+        this.globalLoop = globalTask.map(task -> new GlobalLoop(layout.get().globalInputs(), task, log, services));
+    }
+
+    AppServices services() {
+        return services;
+    }
+
+    LogClient log() {
+        return log;
+    }
+
+    UpstreamMonitor upstream() {
+        return upstream;
+    }
+
+    Optional<GlobalLoop> globalLoop() {
+        return globalLoop;
+    }
+
+    OffsetHistory offsetHistory() {
+        return definitions.offsetHistory();
+    }
+
+    /** Returns how many tasks the application has at most: new partitions and matching topics add some. */
+    int maxTasks() {
+        return initialTasks + MAX_ADDED_TASKS;
+    }
+
+    /**
+     * Creates a task that is not open yet.
+     *
+     * @param events posts log responses to the worker's mailbox
+     */
+    Task createTask(TaskSpec spec, TaskInput input, Consumer<TransactionEvent> events) {
+        TaskId id = spec.id();
+        TransactionResources resources = new TransactionResources(
+                id,
+                log,
+                new WriterOptions(
+                        settings.applicationId() + "-" + id,
+                        Duration.ofMillis(settings.task().transactionTimeoutMs()),
+                        OPEN_TIMEOUT,
+                        writerLoad(spec),
+                        WriterOptions.Completion.DECIDED),
+                membership,
+                services.restoreReports(),
+                settings.workers().errors());
+        return new Task(
+                definitions.definition(spec, globalStores()),
+                definitions.environment(id),
+                settings.task().sharedBy(initialTasks),
+                input,
+                resources,
+                upstream,
+                events,
+                topics::outputPartitions);
+    }
+
+    /**
+     * Creates a standby task and opens its stores.
+     *
+     * @throws io.streamwright.errors.LockException if the stores are already open elsewhere
+     */
+    StandbyTask createStandby(TaskSpec spec) {
+        return definitions.openStandby(spec, globalStores());
+    }
+
+    private WriterLoad writerLoad(TaskSpec spec) {
+        Set<String> sinkTopics = new HashSet<>();
+        boolean hasDynamicTopics = false;
+        for (TopologyNode node : spec.subTopology().nodes()) {
+            if (node instanceof SinkNode sink) {
+                if (sink.target() instanceof SinkNode.FixedTopic fixed) {
+                    sinkTopics.add(fixed.topic().resolve(settings.applicationId()));
+                } else {
+                    hasDynamicTopics = true;
+                }
+            }
+        }
+        Set<String> changelogs = definitions.stores(spec).stream()
+                .filter(TaskStore::writesChangelog)
+                .flatMap(store -> store.changelog().stream())
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
+        // New partitions and matching topics add tasks, with higher partition numbers.
+        int writers = Math.max(initialTasks, spec.id().partition() + 1);
+        return new WriterLoad(writers, sinkTopics, changelogs, hasDynamicTopics);
+    }
+
+    /** Creates a purger for the consumed records of repartition topics. */
+    RepartitionPurge createPurge() {
+        return new RepartitionPurge(
+                log.topics(),
+                log.blockingCalls(),
+                services.topology().repartitionTopics().values().stream()
+                        .map(topic -> topic.topic().resolve(settings.applicationId()))
+                        .collect(Collectors.toUnmodifiableSet()),
+                settings.workers().purgeIntervalMs());
+    }
+
+    private TaskDefinition.GlobalStores globalStores() {
+        return globalLoop.isPresent() ? globalLoop.get().task() : TaskDefinition.GlobalStores.NONE;
+    }
+}

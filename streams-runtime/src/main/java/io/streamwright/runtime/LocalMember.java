@@ -1,0 +1,182 @@
+package io.streamwright.runtime;
+
+import com.google.common.collect.Sets;
+import io.streamwright.StreamsConfig;
+import io.streamwright.assign.AssignorPlacement;
+import io.streamwright.assign.GroupLeader;
+import io.streamwright.assign.Instance;
+import io.streamwright.assign.MemberAssignment;
+import io.streamwright.assign.TaskInfos;
+import io.streamwright.assign.TopologyAgreement;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.MemberOptions;
+import io.streamwright.processor.TaskId;
+import io.streamwright.processor.assignment.AssignmentConfigs;
+import io.streamwright.processor.assignment.TaskInfo;
+import io.streamwright.processor.assignment.TaskTopicPartition;
+import io.streamwright.runtime.disk.AbandonedState;
+import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.runtime.group.LayoutTracker;
+import io.streamwright.runtime.group.RebalanceParticipant;
+import io.streamwright.runtime.standby.LocalState;
+import io.streamwright.runtime.topics.ReplicaRacks;
+import io.streamwright.store.changelog.ChangelogEnds;
+import io.streamwright.task.StandbyTask;
+import io.streamwright.task.TaskDefinition;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/** Connects rebalances to this instance's topics, local state and task assignor. Thread-safe. */
+final class LocalMember implements RebalanceParticipant.Member {
+    private final AppServices services;
+    private final RuntimeSettings settings;
+    private final StreamsConfig config;
+    private final LogClient log;
+    private final LayoutTracker layout;
+    private final Runnable recordDeployment;
+    private final LocalState localState;
+    private final AbandonedState abandoned;
+
+    /**
+     * Prepares the state directory. No store may be open yet.
+     *
+     * @param recordDeployment called when the group has admitted the instance, before its tasks open
+     */
+    LocalMember(
+            AppServices services,
+            StreamsConfig config,
+            LogClient log,
+            LayoutTracker layout,
+            TaskDefinitions definitions,
+            Runnable recordDeployment) {
+        this.services = services;
+        this.settings = services.settings();
+        this.config = config;
+        this.log = log;
+        this.layout = layout;
+        this.recordDeployment = recordDeployment;
+        this.localState = new LocalState(
+                settings.stateDirectory(), () -> log.hasSharedGroups() ? tasksWithChangelog() : Set.of(), id -> {
+                    try (StandbyTask stored =
+                            definitions.openStandby(layout.task(id), TaskDefinition.GlobalStores.NONE)) {
+                        return stored.positions();
+                    }
+                });
+        StateDirectory directory = new StateDirectory(settings.stateDirectory());
+        if (!services.topology().stores().isEmpty()) {
+            directory.prepare(config.getBoolean(StreamsConfig.ALLOW_OS_GROUP_WRITE_ACCESS_CONFIG));
+        }
+        long maxAgeMs = config.getLong(StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG);
+        if (maxAgeMs != StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED) {
+            directory.deleteOlderThan(
+                    Duration.ofMillis(maxAgeMs), services.clock().nowMs());
+        }
+        this.abandoned = new AbandonedState(
+                directory,
+                Duration.ofMillis(config.getLong(StreamsConfig.STATE_CLEANUP_DELAY_MS_CONFIG)),
+                services.clock(),
+                localState::changed);
+    }
+
+    LocalState localState() {
+        return localState;
+    }
+
+    AbandonedState abandoned() {
+        return abandoned;
+    }
+
+    MemberOptions options() {
+        Set<String> topics = layout.tasks().values().stream()
+                .flatMap(task -> task.inputs().keySet().stream())
+                .map(TopicPartition::topic)
+                .collect(Collectors.toUnmodifiableSet());
+        return new MemberOptions(settings.applicationId(), topics, layout.patterns(), settings.stateDirectory());
+    }
+
+    RebalanceParticipant createParticipant() {
+        Uuid process = Uuid.randomUuid();
+        var instance = new Instance(
+                new UUID(process.getMostSignificantBits(), process.getLeastSignificantBits()),
+                settings.workers().count(),
+                config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG),
+                rack(),
+                config.getClientTags(),
+                TopologyAgreement.markOf(services.topology()));
+        var placement = new AssignorPlacement(
+                AssignorPlacement.assignor(config),
+                AssignmentConfigs.of(config),
+                this::tasksToAssign,
+                (changelogs, sources) -> ChangelogEnds.of(log.topics(), settings.applicationId(), changelogs, sources));
+        var leader = new GroupLeader(placement, layout::matched, services.clock(), instance.program());
+        return new RebalanceParticipant(
+                settings.applicationId(), instance, this, leader, services.supervisor(), services.clock());
+    }
+
+    /** Returns {@code client.rack} under the most specific prefix, or an empty string if it is not set. */
+    private String rack() {
+        return Stream.of(StreamsConfig.MAIN_CONSUMER_PREFIX, StreamsConfig.CONSUMER_PREFIX, "")
+                .flatMap(prefix ->
+                        Optional.ofNullable(config.originals().get(prefix + ConsumerConfig.CLIENT_RACK_CONFIG))
+                                .stream())
+                .map(Object::toString)
+                .findFirst()
+                .orElse("");
+    }
+
+    @Override
+    public Map<TaskId, Long> positions(Set<TaskId> inUse) {
+        return localState.positions(inUse);
+    }
+
+    @Override
+    public boolean prepare(MemberAssignment assignment) {
+        if (!layout.follow(assignment)) {
+            return false;
+        }
+        recordDeployment.run();
+        abandoned.tasksHere(Sets.union(assignment.active(), assignment.standby()));
+        assignment.active().forEach(localState::changed);
+        services.localTasks().assigned(assignment);
+        return true;
+    }
+
+    /** Returns all tasks of the application, without racks. */
+    Map<TaskId, TaskInfo> tasks() {
+        return tasks(partition -> Optional.empty());
+    }
+
+    private Map<TaskId, TaskInfo> tasks(Function<TopicPartition, Optional<Set<String>>> racks) {
+        return TaskInfos.of(
+                services.topology(), settings.applicationId(), layout.tasks().values(), racks);
+    }
+
+    private Map<TaskId, TaskInfo> tasksToAssign() {
+        layout.refresh();
+        String strategy = config.getString(StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_CONFIG);
+        if (strategy.equals(StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_NONE)) {
+            return tasks();
+        }
+        Set<TopicPartition> partitions = tasks().values().stream()
+                .flatMap(task -> task.topicPartitions().stream())
+                .map(TaskTopicPartition::topicPartition)
+                .collect(Collectors.toSet());
+        return tasks(ReplicaRacks.of(log.topics(), partitions));
+    }
+
+    private Set<TaskId> tasksWithChangelog() {
+        return tasks().values().stream()
+                .filter(task -> task.topicPartitions().stream().anyMatch(TaskTopicPartition::isChangelog))
+                .map(TaskInfo::id)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+}

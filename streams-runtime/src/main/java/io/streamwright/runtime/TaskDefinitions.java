@@ -1,0 +1,126 @@
+package io.streamwright.runtime;
+
+import com.google.common.collect.Maps;
+import io.streamwright.AutoOffsetReset;
+import io.streamwright.assign.TaskSpec;
+import io.streamwright.log.LogTopics;
+import io.streamwright.loop.Clock;
+import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.offsets.OffsetHistory;
+import io.streamwright.state.StoreBuilder;
+import io.streamwright.store.TaskStore;
+import io.streamwright.task.GlobalTask;
+import io.streamwright.task.StandbyTask;
+import io.streamwright.task.TaskDefinition;
+import io.streamwright.task.TaskEnvironment;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.StoreNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/** Derives the stores, inputs and environment of tasks from the topology. Needs no group membership. */
+final class TaskDefinitions {
+    private static final String GLOBAL_DIRECTORY = "global";
+
+    private final AppServices services;
+    private final Blueprint topology;
+    private final RuntimeSettings settings;
+    private final OffsetHistory offsetHistory;
+
+    TaskDefinitions(AppServices services, LogTopics topics) {
+        this.services = services;
+        this.topology = services.topology();
+        this.settings = services.settings();
+        this.offsetHistory =
+                new OffsetHistory(topics, settings.applicationId(), settings.stateDirectory(), Clock.system());
+    }
+
+    /** Opens the global stores; empty if the topology has none. */
+    Optional<GlobalTask> openGlobal() {
+        if (topology.globals().isEmpty()) {
+            return Optional.empty();
+        }
+        Map<String, StoreBuilder<?>> builders = Maps.transformValues(topology.stores(), StoreNode::builder);
+        return Optional.of(
+                new GlobalTask(topology.globals(), builders, environment(TaskEnvironment.GLOBAL), settings.task()));
+    }
+
+    StandbyTask openStandby(TaskSpec spec, TaskDefinition.GlobalStores globals) {
+        return new StandbyTask(definition(spec, globals), environment(spec.id()), settings.task());
+    }
+
+    TaskDefinition definition(TaskSpec spec, TaskDefinition.GlobalStores globals) {
+        return new TaskDefinition(
+                spec.subTopology(),
+                spec.inputs(),
+                stores(spec),
+                restoredThrough(spec),
+                globals,
+                offsetResets(spec),
+                input -> offsetHistory.requireNeverCommitted(Set.of(input)));
+    }
+
+    TaskEnvironment environment(TaskId id) {
+        String directory = id.equals(TaskEnvironment.GLOBAL) ? GLOBAL_DIRECTORY : id.toString();
+        return new TaskEnvironment(
+                settings.applicationId(),
+                id,
+                settings.configs(),
+                settings.stateDirectory().resolve(directory).toFile(),
+                settings.keySerde().get(),
+                settings.valueSerde().get(),
+                services.clock(),
+                services.metrics());
+    }
+
+    OffsetHistory offsetHistory() {
+        return offsetHistory;
+    }
+
+    List<TaskStore> stores(TaskSpec spec) {
+        List<TaskStore> stores = new ArrayList<>();
+        for (String name : spec.subTopology().stores()) {
+            StoreNode node = topology.stores().get(name);
+            if (node == null) {
+                throw new IllegalArgumentException("the program has no store " + name);
+            }
+            Optional<TopicPartition> changelog = node.changelog()
+                    .map(topic -> new TopicPartition(
+                            topic.resolve(settings.applicationId()), spec.id().partition()));
+            boolean writesChangelog =
+                    changelog.isPresent() && node.sourceAsChangelog().isEmpty();
+            stores.add(new TaskStore(node.builder(), changelog, writesChangelog));
+        }
+        return stores;
+    }
+
+    private Map<String, String> restoredThrough(TaskSpec spec) {
+        Map<String, String> processors = new HashMap<>();
+        for (String name : spec.subTopology().stores()) {
+            StoreNode node = topology.stores().get(name);
+            if (node != null) {
+                node.restoredThrough().ifPresent(processor -> processors.put(name, processor));
+            }
+        }
+        return processors;
+    }
+
+    private Map<TopicPartition, AutoOffsetReset> offsetResets(TaskSpec spec) {
+        Map<TopicPartition, AutoOffsetReset> resets = new HashMap<>();
+        spec.inputs()
+                .forEach((partition, source) -> spec.subTopology().nodes().stream()
+                        .filter(node ->
+                                node instanceof SourceNode && node.name().equals(source))
+                        .map(SourceNode.class::cast)
+                        .findFirst()
+                        .map(node -> node.offsetReset() == null ? settings.offsetReset() : node.offsetReset())
+                        .ifPresent(reset -> resets.put(partition, reset)));
+        return resets;
+    }
+}

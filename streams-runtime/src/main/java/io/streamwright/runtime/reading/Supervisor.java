@@ -1,0 +1,51 @@
+package io.streamwright.runtime.reading;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The application as its threads see it: they report their readiness, failures and end to it. Thread-safe.
+ *
+ * <p>The defaults suit an application that has no life cycle, because a test steps it.
+ */
+public interface Supervisor {
+    /** Calls the uncaught exception handler. Returns true to retry; otherwise the application is shutting down. */
+    boolean shouldRetry(RuntimeException failure);
+
+    /** Shuts the application down without calling the handler. */
+    void shutDown(RuntimeException failure);
+
+    /** Calls the handler, and shuts the application down regardless of its response. */
+    default void fatal(RuntimeException failure) {
+        if (shouldRetry(failure)) {
+            shutDown(failure);
+        }
+    }
+
+    /** Returns whether the application is running or rebalancing. */
+    default boolean isActive() {
+        return true;
+    }
+
+    /** Returns whether the user has paused the application. */
+    default boolean isPaused() {
+        return false;
+    }
+
+    /** Registers a thread during startup. The application waits for it to be {@link #ready}, and later to end. */
+    default void addInitialThread(String name) {}
+
+    /** Registers a later thread, or returns false if the application is shutting down. */
+    default boolean tryAddThread(String name) {
+        return true;
+    }
+
+    /** Unregisters a thread that has released its resources. The last one completes the shutdown. */
+    default void threadEnded(String name, @Nullable RuntimeException failure) {}
+
+    /** Keeps the application rebalancing until {@link #ready} is called with each of the names. */
+    default void rebalanceUntilReady(Set<String> names) {}
+
+    /** Stops waiting for a thread, a task or the assignment. */
+    default void ready(String name) {}
+}

@@ -1,0 +1,82 @@
+package io.streamwright.transaction;
+
+import io.streamwright.errors.TransactionApi;
+import io.streamwright.loop.Clock;
+import io.streamwright.loop.Pause;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether to repeat a log call outside a transaction, such as a poll or a lookup during startup. Errors within
+ * a transaction go to {@link RecoveryPolicy}.
+ *
+ * <p>Confined to the calling thread. Times are milliseconds of a monotonic clock.
+ */
+public final class RetryPolicy {
+    private static final Logger LOG = LoggerFactory.getLogger(RetryPolicy.class);
+    private static final int MAX_UNKNOWN_POLL_ERRORS = 10;
+    private static final long NEVER = Long.MIN_VALUE;
+
+    private final ErrorRules rules;
+    private final int maxUnknownErrors;
+
+    private long sinceMs;
+    private int failures;
+
+    private RetryPolicy(ErrorRules rules, int maxUnknownErrors, long sinceMs) {
+        this.rules = rules;
+        this.maxUnknownErrors = maxUnknownErrors;
+        this.sinceMs = sinceMs;
+    }
+
+    /** Returns a policy that also retries a few unknown errors, since repeating a poll loses no data. */
+    public static RetryPolicy forPolls(ErrorRules rules) {
+        return new RetryPolicy(rules, MAX_UNKNOWN_POLL_ERRORS, NEVER);
+    }
+
+    /**
+     * Makes a blocking call, and repeats it after retriable errors for up to {@code task.timeout.ms}.
+     *
+     * @param action describes the call in log messages, for example {@code join the group}
+     * @param isWanted returns false to stop the retries
+     */
+    public static <T> T call(ErrorRules rules, Clock clock, BooleanSupplier isWanted, String action, Supplier<T> call) {
+        var policy = new RetryPolicy(rules, 0, clock.monotonicMs());
+        while (true) {
+            try {
+                return call.get();
+            } catch (KafkaException error) {
+                OptionalLong backoffMs = policy.backoffMs(error, clock.monotonicMs());
+                if (backoffMs.isEmpty() || !isWanted.getAsBoolean()) {
+                    throw error;
+                }
+                LOG.warn("cannot {} yet, attempt={}: {}", action, policy.failures, error.toString());
+                Pause.forMs(backoffMs.getAsLong());
+            }
+        }
+    }
+
+    /** Counts a failure, and returns how long to wait before the retry; empty if the error must be escalated. */
+    public OptionalLong backoffMs(KafkaException error, long nowMs) {
+        failures++;
+        if (sinceMs == NEVER) {
+            sinceMs = nowMs;
+        }
+        boolean retries = switch (rules.classifier().classify(error, TransactionApi.TRANSACTION)) {
+            case PRODUCER_RETRIABLE, PRODUCER_REFRESH_RETRIABLE -> nowMs - sinceMs < rules.taskTimeoutMs();
+            case ABORTABLE, APPLICATION_RECOVERABLE -> failures <= maxUnknownErrors;
+            case INVALID_CONFIGURATION -> false;
+        };
+        return retries ? OptionalLong.of(rules.backoffMs(failures)) : OptionalLong.empty();
+    }
+
+    /** Resets the limits after a successful call. */
+    public void succeeded() {
+        sinceMs = NEVER;
+        failures = 0;
+    }
+}
