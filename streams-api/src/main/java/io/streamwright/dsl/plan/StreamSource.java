@@ -23,10 +23,6 @@ public record StreamSource(int id, String name, List<String> topics, Optional<Pa
         throw new IllegalStateException("source " + name + " cannot get parents " + newParents);
     }
 
-    public StreamSource withConsumption(Consumption newConsumption) {
-        return new StreamSource(id, name, topics, pattern, newConsumption);
-    }
-
     @Override
     public void match(Cases cases) {
         cases.streamSource(this);

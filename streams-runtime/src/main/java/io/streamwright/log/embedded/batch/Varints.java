@@ -36,10 +36,4 @@ final class Varints {
     static int sizeOfUnsigned(int value) {
         return (31 - Integer.numberOfLeadingZeros(value | 1)) / 7 + 1;
     }
-
-    /** Returns how many bytes {@link #putSigned} writes. */
-    static int sizeOfSigned(long value) {
-        long encoded = (value << 1) ^ (value >> 63);
-        return (63 - Long.numberOfLeadingZeros(encoded | 1)) / 7 + 1;
-    }
 }

@@ -1,26 +1,25 @@
 package io.streamwright.log.embedded.coordinator;
 
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /** The coordinator's response to a request to add participants to a transaction. */
 public sealed interface AddOutcome {
 
-    <R extends @Nullable Object> R match(Cases<R> cases);
+    /** Returns the exception that a Kafka client would throw; null for a success. */
+    default @Nullable KafkaException error(String transactionalId, ProducerIdentity producer) {
+        return null;
+    }
 
     /** The participants are added. Their data may be written only once the decision's records are durable. */
-    record Listed() implements AddOutcome {
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.listed(this);
-        }
-    }
+    record Listed() implements AddOutcome {}
 
     /** The producer's previous transaction is still completing: retry afterwards. */
     record TryLater(TransactionState state) implements AddOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.tryLater(this);
+        public KafkaException error(String transactionalId, ProducerIdentity producer) {
+            return CoordinatorErrors.stillEnding(transactionalId, state);
         }
     }
 
@@ -31,8 +30,8 @@ public sealed interface AddOutcome {
      */
     record Fenced(ProducerIdentity current) implements AddOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.fenced(this);
+        public KafkaException error(String transactionalId, ProducerIdentity producer) {
+            return CoordinatorErrors.fencedBy(transactionalId, producer, current);
         }
     }
 
@@ -44,29 +43,16 @@ public sealed interface AddOutcome {
      */
     record TimedOut(ProducerIdentity current) implements AddOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.timedOut(this);
+        public KafkaException error(String transactionalId, ProducerIdentity producer) {
+            return CoordinatorErrors.timedOut(transactionalId, producer);
         }
     }
 
     /** The claimed identity was never assigned, or its transactional id has expired. */
     record UnknownIdentity(ProducerIdentity claimed) implements AddOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.unknownIdentity(this);
+        public KafkaException error(String transactionalId, ProducerIdentity producer) {
+            return CoordinatorErrors.expired(transactionalId, producer);
         }
-    }
-
-    /** A visitor with one method per subtype. */
-    interface Cases<R extends @Nullable Object> {
-        R listed(Listed outcome);
-
-        R tryLater(TryLater outcome);
-
-        R fenced(Fenced outcome);
-
-        R timedOut(TimedOut outcome);
-
-        R unknownIdentity(UnknownIdentity outcome);
     }
 }

@@ -1,30 +1,29 @@
 package io.streamwright.log.embedded.coordinator;
 
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /** The coordinator's response to a commit or abort request. */
 public sealed interface EndOutcome {
 
-    <R extends @Nullable Object> R match(Cases<R> cases);
+    /** Returns the exception that a Kafka client would throw; null for a success. */
+    default @Nullable KafkaException error(String transactionalId, ProducerIdentity producer) {
+        return null;
+    }
 
     /**
      * The requested outcome was decided, now or earlier. It becomes visible when the transaction completes.
      *
      * @param next the identity for the producer's next transaction
      */
-    record Ended(ProducerIdentity next) implements EndOutcome {
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.ended(this);
-        }
-    }
+    record Ended(ProducerIdentity next) implements EndOutcome {}
 
     /** The producer's previous transaction is still completing: retry afterwards. */
     record TryLater(TransactionState state) implements EndOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.tryLater(this);
+        public KafkaException error(String transactionalId, ProducerIdentity producer) {
+            return CoordinatorErrors.stillEnding(transactionalId, state);
         }
     }
 
@@ -35,8 +34,8 @@ public sealed interface EndOutcome {
      */
     record Fenced(ProducerIdentity current) implements EndOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.fenced(this);
+        public KafkaException error(String transactionalId, ProducerIdentity producer) {
+            return CoordinatorErrors.fencedBy(transactionalId, producer, current);
         }
     }
 
@@ -48,29 +47,16 @@ public sealed interface EndOutcome {
      */
     record TimedOut(ProducerIdentity current) implements EndOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.timedOut(this);
+        public KafkaException error(String transactionalId, ProducerIdentity producer) {
+            return CoordinatorErrors.timedOut(transactionalId, producer);
         }
     }
 
     /** The claimed identity was never assigned, or its transactional id has expired. */
     record UnknownIdentity(ProducerIdentity claimed) implements EndOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.unknownIdentity(this);
+        public KafkaException error(String transactionalId, ProducerIdentity producer) {
+            return CoordinatorErrors.expired(transactionalId, producer);
         }
-    }
-
-    /** A visitor with one method per subtype. */
-    interface Cases<R extends @Nullable Object> {
-        R ended(Ended outcome);
-
-        R tryLater(TryLater outcome);
-
-        R fenced(Fenced outcome);
-
-        R timedOut(TimedOut outcome);
-
-        R unknownIdentity(UnknownIdentity outcome);
     }
 }

@@ -1,53 +1,45 @@
 package io.streamwright.log.embedded.coordinator;
 
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.jspecify.annotations.Nullable;
 
 /** The coordinator's response to a request to open a transactional id. */
 public sealed interface InitOutcome {
 
-    <R extends @Nullable Object> R match(Cases<R> cases);
+    /** Returns the exception that a Kafka client would throw; null for a success. */
+    default @Nullable KafkaException error(String transactionalId) {
+        return null;
+    }
 
     /** The client now owns the id, under an identity that no other client has had. */
-    record Opened(ProducerIdentity producer) implements InitOutcome {
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.opened(this);
-        }
-    }
+    record Opened(ProducerIdentity producer) implements InitOutcome {}
 
     /** The id's last transaction is still completing (Kafka's {@code CONCURRENT_TRANSACTIONS}): retry afterwards. */
     record TryLater(TransactionState state) implements InitOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.tryLater(this);
+        public KafkaException error(String transactionalId) {
+            return CoordinatorErrors.stillEnding(transactionalId, state);
         }
     }
 
     /** The claimed identity was fenced by a newer producer, or was never assigned. */
     record Fenced(ProducerIdentity claimed) implements InitOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.fenced(this);
+        public KafkaException error(String transactionalId) {
+            return new ProducerFencedException("transactional id " + transactionalId + " is not owned by " + claimed
+                    + " any more: another writer has opened it");
         }
     }
 
     /** The requested transaction timeout is not between 1 and {@code maxTimeoutMs}. */
     record InvalidTimeout(long timeoutMs, long maxTimeoutMs) implements InitOutcome {
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.invalidTimeout(this);
+        public KafkaException error(String transactionalId) {
+            return new InvalidTxnTimeoutException("transaction timeout of " + transactionalId + " is " + timeoutMs
+                    + " ms; the log allows 1 to " + maxTimeoutMs + " ms: lower the writer's timeout");
         }
-    }
-
-    /** A visitor with one method per subtype. */
-    interface Cases<R extends @Nullable Object> {
-        R opened(Opened outcome);
-
-        R tryLater(TryLater outcome);
-
-        R fenced(Fenced outcome);
-
-        R invalidTimeout(InvalidTimeout outcome);
     }
 }

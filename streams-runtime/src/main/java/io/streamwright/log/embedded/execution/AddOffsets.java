@@ -40,14 +40,14 @@ public record AddOffsets(
         GroupState group = log.state().group(groupId);
         boolean listed = false;
         if (!group.isOpen(transaction.producer())) {
-            KafkaException notListed = OutcomeExceptions.of(log.list(transaction.producer(), group.id()), transaction);
+            KafkaException notListed = transaction.errorOf(log.list(transaction.producer(), group.id()));
             if (notListed != null) {
                 return notListed;
             }
             listed = true;
         }
         TxnOffsets request = new TxnOffsets(member, transaction.producer(), sequence, offsets, listed);
-        return OutcomeExceptions.of(log.addOffsets(group, request), transaction, groupId);
+        return transaction.errorOf(log.addOffsets(group, request), groupId);
     }
 
     @Override

@@ -41,8 +41,7 @@ public record AppendBatch(WriterTransaction transaction, PartitionKey key, Recor
         PartitionState state = partition.state();
         boolean listed = false;
         if (!state.isOpen(transaction.producer())) {
-            KafkaException notListed =
-                    OutcomeExceptions.ofFirstBatch(log.list(transaction.producer(), id), transaction);
+            KafkaException notListed = transaction.errorOfFirstBatch(log.list(transaction.producer(), id));
             if (notListed != null) {
                 return notListed;
             }
@@ -53,7 +52,7 @@ public record AppendBatch(WriterTransaction transaction, PartitionKey key, Recor
         if (outcome instanceof AppendOutcome.Appended appended) {
             transaction.wrote(key.topicPartition(), appended.baseOffset() + batch.count());
         }
-        return OutcomeExceptions.of(outcome, transaction, key.topicPartition());
+        return transaction.errorOf(outcome, key.topicPartition());
     }
 
     @Override

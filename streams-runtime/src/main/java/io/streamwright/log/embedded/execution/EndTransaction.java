@@ -28,7 +28,7 @@ public record EndTransaction(WriterTransaction transaction, TransactionEnd end, 
         EndOutcome outcome =
                 log.coordinate(log.state().coordinator().decideEnd(transaction.producer(), end, log.nowMs()));
         log.round().requireSync();
-        KafkaException refused = OutcomeExceptions.of(outcome, transaction);
+        KafkaException refused = transaction.errorOf(outcome);
         if (outcome instanceof EndOutcome.Ended ended) {
             Reply success = new Reply(end, ended.next(), transaction.result());
             log.round().reply(this, () -> reply.complete(success));

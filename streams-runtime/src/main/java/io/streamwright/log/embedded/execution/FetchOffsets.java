@@ -23,7 +23,7 @@ public record FetchOffsets(
     @Override
     public void execute(ProtocolExecutor log) {
         FetchOutcome outcome = log.state().group(groupId).fetch(partitions);
-        KafkaException refused = OutcomeExceptions.of(outcome, groupId);
+        KafkaException refused = outcome.error(groupId);
         if (outcome instanceof FetchOutcome.Offsets found) {
             log.round().reply(this, () -> reply.complete(found.offsets()));
         } else if (refused != null) {

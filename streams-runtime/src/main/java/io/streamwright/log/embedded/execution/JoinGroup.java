@@ -16,7 +16,7 @@ public record JoinGroup(String groupId, CompletableFuture<GroupMember> reply) im
         String memberId = groupId + "-" + log.state().coordinator().coordinatorEpoch() + "-" + (group.generation() + 1);
         JoinOutcome outcome = log.change(group, group.decideJoin(memberId));
         log.round().requireSync();
-        KafkaException refused = OutcomeExceptions.of(outcome, groupId);
+        KafkaException refused = outcome.error(groupId);
         if (outcome instanceof JoinOutcome.Joined joined) {
             log.round().reply(this, () -> {
                 log.members().add(joined.member().memberId());

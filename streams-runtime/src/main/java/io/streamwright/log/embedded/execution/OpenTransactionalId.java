@@ -18,7 +18,7 @@ public record OpenTransactionalId(InitRequest request, CompletableFuture<Produce
             outcome = decide(log);
         }
         log.round().requireSync();
-        KafkaException refused = OutcomeExceptions.of(outcome, request);
+        KafkaException refused = outcome.error(request.transactionalId());
         if (outcome instanceof InitOutcome.Opened opened) {
             log.round().reply(this, () -> reply.complete(opened.producer()));
         } else if (refused != null) {

@@ -1,12 +1,18 @@
 package io.streamwright.log.embedded.execution;
 
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.embedded.coordinator.AddOutcome;
+import io.streamwright.log.embedded.coordinator.EndOutcome;
+import io.streamwright.log.embedded.group.TxnOffsetOutcome;
+import io.streamwright.log.embedded.partition.AppendOutcome;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.jspecify.annotations.Nullable;
@@ -65,5 +71,28 @@ public final class WriterTransaction {
 
     CommitResult result() {
         return nextOffsets.isEmpty() ? CommitResult.NOTHING_WRITTEN : new CommitResult(nextOffsets);
+    }
+
+    /** Returns the exception for a response to one of this transaction's requests; null for a success. */
+    public @Nullable KafkaException errorOf(AddOutcome outcome) {
+        return outcome.error(transactionalId(), producer());
+    }
+
+    public @Nullable KafkaException errorOf(EndOutcome outcome) {
+        return outcome.error(transactionalId(), producer());
+    }
+
+    public @Nullable KafkaException errorOf(AppendOutcome outcome, TopicPartition partition) {
+        return outcome.error("batch of " + transactionalId() + " for partition " + partition, producer());
+    }
+
+    public @Nullable KafkaException errorOf(TxnOffsetOutcome outcome, String groupId) {
+        return outcome.error("offsets of group " + groupId + " in a transaction of " + transactionalId(), producer());
+    }
+
+    /** Like a broker, reports a write with an old epoch as an invalid epoch rather than as fencing (KIP-588). */
+    public @Nullable KafkaException errorOfFirstBatch(AddOutcome outcome) {
+        KafkaException error = errorOf(outcome);
+        return error instanceof ProducerFencedException ? new InvalidProducerEpochException(error.getMessage()) : error;
     }
 }

@@ -3,13 +3,18 @@ package io.streamwright.log.embedded.group;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.jspecify.annotations.Nullable;
 
 /** A group's response to a request for its committed offsets. */
 public sealed interface FetchOutcome {
 
-    <R extends @Nullable Object> R match(Cases<R> cases);
+    /** Returns the exception that a Kafka client would throw; null for a success. */
+    default @Nullable KafkaException error(String groupId) {
+        return null;
+    }
 
     /**
      * The committed offsets.
@@ -20,11 +25,6 @@ public sealed interface FetchOutcome {
         public Offsets {
             offsets = Map.copyOf(offsets);
         }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.offsets(this);
-        }
     }
 
     /** These requested partitions have offsets in a pending transaction: retry after it ends. */
@@ -34,15 +34,9 @@ public sealed interface FetchOutcome {
         }
 
         @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.unstable(this);
+        public KafkaException error(String groupId) {
+            return new UnstableOffsetCommitException("offsets of group " + groupId + " for " + partitions
+                    + " depend on a transaction that is not decided yet: try again");
         }
-    }
-
-    /** A visitor with one method per subtype. */
-    interface Cases<R extends @Nullable Object> {
-        R offsets(Offsets outcome);
-
-        R unstable(Unstable outcome);
     }
 }

@@ -23,9 +23,4 @@ public record TransactionKey(long producerId, long dataEpoch) {
     public long nextEpoch() {
         return dataEpoch + 1;
     }
-
-    /** Returns the identity for the producer's next transaction. */
-    public ProducerIdentity nextIdentity() {
-        return new ProducerIdentity(producerId, nextEpoch());
-    }
 }

@@ -5,7 +5,6 @@ import io.streamwright.errors.TransactionApi;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.coordinator.InitOutcome;
 import io.streamwright.log.embedded.coordinator.InitRequest;
-import io.streamwright.log.embedded.execution.OutcomeExceptions;
 import io.streamwright.log.embedded.execution.WriterTransaction;
 import io.streamwright.log.embedded.group.CommitOutcome;
 import io.streamwright.log.embedded.group.FetchOutcome;
@@ -322,8 +321,7 @@ public final class Actor extends Endpoint {
     /** Returns the category of what was said against ending the transaction. */
     public ErrorCategory categoryOf(EndOutcome refusal) {
         Answer answer = Answer.of(
-                OutcomeExceptions.of(refusal, new WriterTransaction(transactionalId, identity())),
-                TransactionApi.TRANSACTION);
+                new WriterTransaction(transactionalId, identity()).errorOf(refusal), TransactionApi.TRANSACTION);
         ErrorCategory category = answer.category();
         if (category == null) {
             throw new AssertionError("not a refusal: " + refusal);

@@ -11,7 +11,6 @@ import io.streamwright.log.embedded.protocol.WriteMarkers;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the markers of decided transactions again and again until they are acknowledged.
@@ -72,7 +71,7 @@ final class MarkerDelivery {
     private void answered(Target target, Optional<MarkerOutcome> answer) {
         underWay.remove(target);
         if (leader.isActive()) {
-            answer.ifPresent(outcome -> outcome.match(new Reaction(target)));
+            answer.ifPresent(outcome -> react(target, outcome));
         }
     }
 
@@ -81,44 +80,20 @@ final class MarkerDelivery {
         return !givenUp.contains(new Target(transaction, participant));
     }
 
-    private final class Reaction implements MarkerOutcome.Cases<@Nullable Void> {
-        private final Target target;
-
-        Reaction(Target target) {
-            this.target = target;
-        }
-
-        @Override
-        public @Nullable Void ended(MarkerOutcome.Ended outcome) {
+    private void react(Target target, MarkerOutcome outcome) {
+        if (outcome.isAcknowledgement()) {
             coordination.acknowledged(target.transaction, target.participant);
-            return null;
+            return;
         }
-
-        @Override
-        public @Nullable Void alreadyEnded(MarkerOutcome.AlreadyEnded outcome) {
-            coordination.acknowledged(target.transaction, target.participant);
-            return null;
-        }
-
-        @Override
-        public @Nullable Void otherTransactionOpen(MarkerOutcome.OtherTransactionOpen outcome) {
-            return refused(outcome.view());
-        }
-
-        @Override
-        public @Nullable Void staleCoordinator(MarkerOutcome.StaleCoordinator outcome) {
-            return refused(outcome.view());
-        }
-
-        private @Nullable Void refused(ParticipantView view) {
-            AcknowledgeOutcome reaction = coordination.coordinator().afterRefusal(target.transaction, view);
-            world.trace(leader.node().name(), () -> target + " was refused: " + view + " " + reaction);
-            if (reaction == AcknowledgeOutcome.STEP_DOWN) {
-                leader.stepDown("a participant knows a newer coordinator");
-            } else if (!world.protocol().deliversAfterRefusal()) {
-                givenUp.add(target);
-            }
-            return null;
+        ParticipantView view = outcome instanceof MarkerOutcome.StaleCoordinator stale
+                ? stale.view()
+                : ((MarkerOutcome.OtherTransactionOpen) outcome).view();
+        AcknowledgeOutcome reaction = coordination.coordinator().afterRefusal(target.transaction, view);
+        world.trace(leader.node().name(), () -> target + " was refused: " + view + " " + reaction);
+        if (reaction == AcknowledgeOutcome.STEP_DOWN) {
+            leader.stepDown("a participant knows a newer coordinator");
+        } else if (!world.protocol().deliversAfterRefusal()) {
+            givenUp.add(target);
         }
     }
 }

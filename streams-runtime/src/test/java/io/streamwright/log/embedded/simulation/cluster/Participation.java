@@ -2,7 +2,6 @@ package io.streamwright.log.embedded.simulation.cluster;
 
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.log.embedded.coordinator.AddOutcome;
-import io.streamwright.log.embedded.execution.OutcomeExceptions;
 import io.streamwright.log.embedded.execution.WriterTransaction;
 import io.streamwright.log.embedded.group.CommitOutcome;
 import io.streamwright.log.embedded.group.FetchOutcome;
@@ -132,8 +131,7 @@ final class Participation {
             } else {
                 leader.write(
                         List.of(),
-                        () -> reply.accept(Answer.of(
-                                OutcomeExceptions.ofFirstBatch(outcome, transaction), TransactionApi.PRODUCER)));
+                        () -> reply.accept(Answer.of(transaction.errorOfFirstBatch(outcome), TransactionApi.PRODUCER)));
             }
         });
     }
@@ -152,8 +150,7 @@ final class Participation {
         leader.write(
                 records,
                 () -> reply.accept(Answer.of(
-                        OutcomeExceptions.of(decision.outcome(), transaction(append.producer()), name),
-                        TransactionApi.PRODUCER)));
+                        transaction(append.producer()).errorOf(decision.outcome(), name), TransactionApi.PRODUCER)));
     }
 
     private static WriterTransaction transaction(ProducerIdentity producer) {
@@ -193,8 +190,7 @@ final class Participation {
                 leader.write(
                         List.of(),
                         () -> reply.accept(Answer.of(
-                                OutcomeExceptions.of(outcome, transaction(request.producer())),
-                                TransactionApi.TRANSACTION)));
+                                transaction(request.producer()).errorOf(outcome), TransactionApi.TRANSACTION)));
             }
         });
     }
@@ -210,7 +206,7 @@ final class Participation {
         leader.write(
                 records,
                 () -> reply.accept(Answer.of(
-                        OutcomeExceptions.of(decision.outcome(), transaction(asked.producer()), group.name()),
+                        transaction(asked.producer()).errorOf(decision.outcome(), group.name()),
                         TransactionApi.TRANSACTION)));
     }
 

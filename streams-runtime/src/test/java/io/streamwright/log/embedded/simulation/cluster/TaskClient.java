@@ -5,7 +5,6 @@ import io.streamwright.errors.TransactionApi;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.coordinator.InitOutcome;
 import io.streamwright.log.embedded.coordinator.InitRequest;
-import io.streamwright.log.embedded.execution.OutcomeExceptions;
 import io.streamwright.log.embedded.execution.WriterTransaction;
 import io.streamwright.log.embedded.group.FetchOutcome;
 import io.streamwright.log.embedded.group.GroupMember;
@@ -153,7 +152,7 @@ public final class TaskClient extends Endpoint {
             join();
             return;
         }
-        Answer failure = Answer.of(OutcomeExceptions.of(outcome, request), TransactionApi.TRANSACTION);
+        Answer failure = Answer.of(outcome.error(request.transactionalId()), TransactionApi.TRANSACTION);
         if (failure.category() == ErrorCategory.PRODUCER_RETRIABLE) {
             again(() -> open(known));
         } else {
@@ -298,7 +297,7 @@ public final class TaskClient extends Endpoint {
             return;
         }
         WriterTransaction writer = new WriterTransaction(task.transactionalId(), ending.producer());
-        Answer failure = Answer.of(OutcomeExceptions.of(outcome, writer), TransactionApi.TRANSACTION);
+        Answer failure = Answer.of(writer.errorOf(outcome), TransactionApi.TRANSACTION);
         ErrorCategory category = failure.category();
         if (category == ErrorCategory.PRODUCER_RETRIABLE) {
             again(() -> inTransaction(ending, () -> end(ending, end)));
