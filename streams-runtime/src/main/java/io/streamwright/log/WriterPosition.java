@@ -3,7 +3,7 @@ package io.streamwright.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Suppliers;
-import io.streamwright.log.scan.CommittedScan;
+import io.streamwright.log.client.CommittedScan;
 import io.streamwright.loop.Clock;
 import java.util.Arrays;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.streamwright.testing;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.WriterCallOrder;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -65,8 +66,7 @@ final class FaultyWriter implements TransactionalWriter {
     public void begin() {
         settle();
         if (failure != null || standing != Standing.AS_THE_LOG_SAYS) {
-            throw new IllegalStateException(
-                    "a transaction of " + transactionalId() + " is open: commit or abort it first");
+            throw WriterCallOrder.alreadyOpen(transactionalId());
         }
         Invocation call = Invocation.ofWriter(LogCall.BEGIN, transactionalId());
         faults.before(call);
@@ -82,8 +82,7 @@ final class FaultyWriter implements TransactionalWriter {
             return;
         }
         if (!last.shown.isDone()) {
-            throw new IllegalStateException(
-                    "the transaction of " + transactionalId() + " is still being ended: wait for its future");
+            throw WriterCallOrder.endInFlight(transactionalId());
         }
         ending = null;
         if (last.replyLost) {
@@ -127,8 +126,7 @@ final class FaultyWriter implements TransactionalWriter {
             throw failure;
         }
         if (standing != Standing.AS_THE_LOG_SAYS) {
-            throw new IllegalStateException(
-                    "the end of the transaction of " + transactionalId() + " was tried: commit again, or abort it");
+            throw WriterCallOrder.writeAfterEnd(transactionalId());
         }
     }
 

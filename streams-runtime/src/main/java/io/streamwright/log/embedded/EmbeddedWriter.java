@@ -3,6 +3,7 @@ package io.streamwright.log.embedded;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.WriterCallOrder;
 import io.streamwright.log.embedded.execution.AddOffsets;
 import io.streamwright.log.embedded.execution.AppendBatch;
 import io.streamwright.log.embedded.execution.EndTransaction;
@@ -13,7 +14,6 @@ import io.streamwright.log.embedded.group.GroupMember;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 import io.streamwright.log.embedded.read.PartitionView;
-import io.streamwright.loop.Owner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,31 +39,19 @@ final class EmbeddedWriter implements TransactionalWriter {
 
     private final EmbeddedLog log;
     private final String transactionalId;
+    private final WriterCallOrder<WriterTransaction> order;
     private final Map<TopicPartition, PartitionBuffer> buffers = new HashMap<>();
     private final OpenTransactionWork work = new OpenTransactionWork();
     private ProducerIdentity producer;
-    /** The open transaction's thread; reset between transactions. */
-    private Owner owner;
 
-    /** Null if no transaction is open; kept until its end is known. */
-    private @Nullable WriterTransaction transaction;
-    /** The response to the last commit or abort; null if there is none or it has been applied. */
-    private @Nullable CompletableFuture<EndTransaction.Reply> ending;
-
-    /** Whether the last transaction was committed and none was begun since. */
-    private boolean committed;
-
-    private boolean closed;
+    /** The response to the last commit or abort, which has the identity for the next transaction. */
+    private @Nullable CompletableFuture<EndTransaction.Reply> lastEnd;
 
     EmbeddedWriter(EmbeddedLog log, String transactionalId, ProducerIdentity producer) {
         this.log = log;
         this.transactionalId = transactionalId;
         this.producer = producer;
-        this.owner = nobody();
-    }
-
-    private Owner nobody() {
-        return new Owner("transaction of writer " + transactionalId);
+        this.order = new WriterCallOrder<>(transactionalId);
     }
 
     @Override
@@ -73,42 +61,15 @@ final class EmbeddedWriter implements TransactionalWriter {
 
     @Override
     public void begin() {
-        settle();
-        if (transaction != null) {
-            throw new IllegalStateException(
-                    "a transaction of " + transactionalId + " is open: commit or abort it first");
-        }
-        transaction = new WriterTransaction(transactionalId, producer);
-        committed = false;
+        order.begin(() -> {
+            if (lastEnd != null && !lastEnd.isCompletedExceptionally()) {
+                producer = lastEnd.join().next();
+            }
+            return new WriterTransaction(transactionalId, producer);
+        });
         work.reset();
         buffers.values().removeIf(buffer -> buffer.isStale(log.topics()));
         buffers.values().forEach(PartitionBuffer::reset);
-    }
-
-    /** Applies the result of the last commit or abort. */
-    private void settle() {
-        CompletableFuture<EndTransaction.Reply> reply = ending;
-        if (transaction == null || (reply != null && reply.isDone())) {
-            owner = nobody();
-        }
-        owner.check();
-        if (closed) {
-            throw new IllegalStateException("writer " + transactionalId + " is closed");
-        }
-        if (reply == null) {
-            return;
-        }
-        if (!reply.isDone()) {
-            throw new IllegalStateException(
-                    "the transaction of " + transactionalId + " is still being ended: wait for its future");
-        }
-        ending = null;
-        if (!reply.isCompletedExceptionally()) {
-            EndTransaction.Reply ended = reply.join();
-            producer = ended.next();
-            committed = ended.end() == TransactionEnd.COMMIT;
-            transaction = null;
-        }
     }
 
     @Override
@@ -134,22 +95,12 @@ final class EmbeddedWriter implements TransactionalWriter {
 
     /** Returns the open transaction if it can still be committed. */
     private WriterTransaction writable() {
-        if (ending != null) {
-            settle();
-        }
-        owner.check();
-        WriterTransaction open = transaction;
-        if (open == null) {
-            throw new IllegalStateException("no transaction of " + transactionalId + " is open: begin one first");
-        }
+        WriterTransaction open = order.current();
         KafkaException failure = open.failure();
         if (failure != null) {
             throw failure;
         }
-        if (work.endRequested) {
-            throw new IllegalStateException(
-                    "the end of the transaction of " + transactionalId + " was tried: commit again, or abort it");
-        }
+        order.requireWritable();
         return open;
     }
 
@@ -195,20 +146,16 @@ final class EmbeddedWriter implements TransactionalWriter {
 
     @Override
     public CompletableFuture<CommitResult> commit() {
-        settle();
-        WriterTransaction open = transaction;
-        if (open == null) {
-            throw new IllegalStateException("no transaction of " + transactionalId + " is open: begin one first");
-        }
+        WriterTransaction open = order.current();
         KafkaException failure = open.failure();
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
-        if (!work.endRequested) {
+        if (!order.isEndRequested()) {
             sealAll(open);
         }
-        if (work.isNothing()) {
-            transaction = null;
+        if (work.isEmpty()) {
+            order.endEmpty();
             return CompletableFuture.completedFuture(CommitResult.NOTHING_WRITTEN);
         }
         return end(open, TransactionEnd.COMMIT, EndTransaction.Reply::result);
@@ -224,18 +171,13 @@ final class EmbeddedWriter implements TransactionalWriter {
 
     @Override
     public CompletableFuture<@Nullable Void> abort() {
-        settle();
-        WriterTransaction open = transaction;
-        if (open == null) {
-            if (committed) {
-                return CompletableFuture.failedFuture(new IllegalStateException("the transaction of " + transactionalId
-                        + " was committed and cannot be aborted any more: begin the next one"));
-            }
-            return CompletableFuture.completedFuture(null);
-        }
+        return order.abort(this::abort);
+    }
+
+    private CompletableFuture<@Nullable Void> abort(WriterTransaction open) {
         work.dropUnsent();
-        if (work.isNothing()) {
-            transaction = null;
+        if (work.isEmpty()) {
+            order.endEmpty();
             return CompletableFuture.completedFuture(null);
         }
         return end(open, TransactionEnd.ABORT, reply -> null);
@@ -244,25 +186,16 @@ final class EmbeddedWriter implements TransactionalWriter {
     private <T extends @Nullable Object> CompletableFuture<T> end(
             WriterTransaction open, TransactionEnd how, Function<EndTransaction.Reply, T> result) {
         CompletableFuture<EndTransaction.Reply> reply = new CompletableFuture<>();
-        work.endRequested = true;
         work.add(new EndTransaction(open, how, reply));
-        ending = reply;
+        lastEnd = reply;
+        CompletableFuture<T> ended = order.end(how == TransactionEnd.COMMIT, reply, result);
         try {
             send(open);
         } catch (RuntimeException failure) {
             // Nothing is in flight: fail the future, so that the caller can abort.
             reply.completeExceptionally(failure);
         }
-        CompletableFuture<T> shown = new CompletableFuture<>();
-        // Not thenApply: it would wrap the failure, and callers expect the log's own exception.
-        var unused = reply.whenComplete((value, failure) -> {
-            if (failure == null) {
-                shown.complete(result.apply(value));
-            } else {
-                shown.completeExceptionally(failure);
-            }
-        });
-        return shown;
+        return ended;
     }
 
     private void send(WriterTransaction open) {
@@ -276,7 +209,7 @@ final class EmbeddedWriter implements TransactionalWriter {
 
     @Override
     public void close() {
-        closed = true;
+        order.close();
         buffers.clear();
         work.dropUnsent();
     }
@@ -286,13 +219,11 @@ final class EmbeddedWriter implements TransactionalWriter {
         private final Map<String, Integer> offsetSequences = new HashMap<>();
         private List<LogRequest> unsent = new ArrayList<>();
         private boolean anythingSent;
-        private boolean endRequested;
 
         void reset() {
             offsetSequences.clear();
             unsent.clear();
             anythingSent = false;
-            endRequested = false;
         }
 
         int nextSequenceOf(String groupId) {
@@ -315,7 +246,7 @@ final class EmbeddedWriter implements TransactionalWriter {
         }
 
         /** Whether the transaction has no sent or queued requests. */
-        boolean isNothing() {
+        boolean isEmpty() {
             return !anythingSent && unsent.isEmpty();
         }
     }

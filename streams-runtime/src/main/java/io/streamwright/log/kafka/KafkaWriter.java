@@ -6,9 +6,9 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.RecordRejectedException;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.WriterCallOrder;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.Clock;
-import io.streamwright.loop.Owner;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -60,14 +60,7 @@ final class KafkaWriter implements TransactionalWriter {
     private final TransactionEnds ends;
     private final Clock clock;
     private final String transactionalId;
-    private Owner owner;
-    private @Nullable OpenTransaction transaction;
-    /** The pending commit or abort; null if there is none or its result has been applied. */
-    private @Nullable Ending ending;
-
-    private boolean committed;
-    // Volatile: closing the log closes it from another thread.
-    private volatile boolean closed;
+    private final WriterCallOrder<OpenTransaction> order;
 
     /**
      * Creates a writer.
@@ -97,11 +90,7 @@ final class KafkaWriter implements TransactionalWriter {
         this.blockingCalls = blockingCalls;
         this.ends = ends;
         this.clock = clock;
-        this.owner = nobody();
-    }
-
-    private Owner nobody() {
-        return new Owner("transaction of writer " + transactionalId);
+        this.order = new WriterCallOrder<>(transactionalId);
     }
 
     @Override
@@ -115,44 +104,14 @@ final class KafkaWriter implements TransactionalWriter {
     }
 
     boolean isClosed() {
-        return closed;
+        return order.isClosed();
     }
 
     @Override
     public void begin() {
-        settle();
-        if (transaction != null) {
-            throw new IllegalStateException(
-                    "a transaction of " + transactionalId + " is open: commit or abort it first");
-        }
-        transaction = new OpenTransaction();
+        order.begin(OpenTransaction::new);
         window.reset();
         validation.transactionBegun();
-        committed = false;
-    }
-
-    /** Applies the result of the last commit or abort. */
-    private void settle() {
-        Ending last = ending;
-        if (transaction == null || (last != null && last.reply().isDone())) {
-            owner = nobody();
-        }
-        owner.check();
-        if (closed) {
-            throw new IllegalStateException("writer " + transactionalId + " is closed");
-        }
-        if (last == null) {
-            return;
-        }
-        if (!last.reply().isDone()) {
-            throw new IllegalStateException(
-                    "the transaction of " + transactionalId + " is still being ended: wait for its future");
-        }
-        ending = null;
-        if (!last.reply().isCompletedExceptionally()) {
-            committed = last.isCommit();
-            transaction = null;
-        }
     }
 
     @Override
@@ -254,30 +213,15 @@ final class KafkaWriter implements TransactionalWriter {
 
     /** Returns the open transaction if it can still be committed. */
     private OpenTransaction writable() {
-        OpenTransaction open = current();
+        OpenTransaction open = order.current();
         failIfTooOld(open);
         requireWritable(open);
-        if (open.isEndRequested()) {
-            throw new IllegalStateException(
-                    "the end of the transaction of " + transactionalId + " was tried: commit again, or abort it");
-        }
-        return open;
-    }
-
-    private OpenTransaction current() {
-        if (ending != null || closed) {
-            settle();
-        }
-        owner.check();
-        OpenTransaction open = transaction;
-        if (open == null) {
-            throw new IllegalStateException("no transaction of " + transactionalId + " is open: begin one first");
-        }
+        order.requireWritable();
         return open;
     }
 
     private void failIfTooOld(OpenTransaction open) {
-        if (!open.isEndRequested() && open.isOlderThan(transactionTimeout.toNanos(), clock.nanoTime())) {
+        if (!order.isEndRequested() && open.isOlderThan(transactionTimeout.toNanos(), clock.nanoTime())) {
             open.fail(new TransactionAbortableException("transaction of " + transactionalId
                     + " was open for longer than its timeout of " + transactionTimeout.toMillis()
                     + " ms, after which the broker aborts it: abort it here too, then write it anew; commit more often or"
@@ -338,15 +282,14 @@ final class KafkaWriter implements TransactionalWriter {
 
     @Override
     public CompletableFuture<CommitResult> commit() {
-        settle();
-        OpenTransaction open = current();
+        OpenTransaction open = order.current();
         failIfTooOld(open);
         RuntimeException failure = open.failure();
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
         if (!open.isBegun()) {
-            transaction = null;
+            order.endEmpty();
             return CompletableFuture.completedFuture(CommitResult.NOTHING_WRITTEN);
         }
         return end(open, true, () -> commit(open));
@@ -372,17 +315,12 @@ final class KafkaWriter implements TransactionalWriter {
 
     @Override
     public CompletableFuture<@Nullable Void> abort() {
-        settle();
-        OpenTransaction open = transaction;
-        if (open == null) {
-            if (committed) {
-                return CompletableFuture.failedFuture(new IllegalStateException("the transaction of " + transactionalId
-                        + " was committed and cannot be aborted any more: begin the next one"));
-            }
-            return CompletableFuture.completedFuture(null);
-        }
+        return order.abort(this::abort);
+    }
+
+    private CompletableFuture<@Nullable Void> abort(OpenTransaction open) {
         if (!open.isBegun()) {
-            transaction = null;
+            order.endEmpty();
             return CompletableFuture.completedFuture(null);
         }
         if (open.outcomeIsUnknown()) {
@@ -404,39 +342,28 @@ final class KafkaWriter implements TransactionalWriter {
 
     private <T extends @Nullable Object> CompletableFuture<T> end(
             OpenTransaction open, boolean isCommit, Supplier<T> call) {
-        open.requestEnd();
         CompletableFuture<T> reply = new CompletableFuture<>();
-        ending = new Ending(isCommit, reply);
-        CompletableFuture<T> shown = new CompletableFuture<>();
-        // Complete the internal future first: the caller may begin the next transaction as soon as its own completes.
-        Runnable made = () -> {
+        CompletableFuture<T> ended = order.end(isCommit, reply, result -> result);
+        Runnable request = () -> {
             try {
-                T result = call.get();
-                reply.complete(result);
-                shown.complete(result);
+                reply.complete(call.get());
             } catch (RuntimeException failure) {
                 reply.completeExceptionally(failure);
-                shown.completeExceptionally(failure);
             }
         };
-        open.calls(open.calls().thenRunAsync(made, blockingCalls).whenComplete((done, notMade) -> {
-            if (notMade != null) { // the log is closed: nothing was sent
-                RuntimeException failure = KafkaFailures.of(notMade);
-                reply.completeExceptionally(failure);
-                shown.completeExceptionally(failure);
+        open.calls(open.calls().thenRunAsync(request, blockingCalls).whenComplete((done, rejected) -> {
+            if (rejected != null) { // the log is closed: nothing was sent
+                reply.completeExceptionally(KafkaFailures.of(rejected));
             }
         }));
-        return shown;
+        return ended;
     }
 
     @Override
     public void close() {
-        if (!closed) {
-            closed = true;
+        if (!order.isClosed()) {
+            order.close();
             producer.close(Duration.ZERO);
         }
     }
-
-    /** A requested commit or abort. */
-    private record Ending(boolean isCommit, CompletableFuture<?> reply) {}
 }

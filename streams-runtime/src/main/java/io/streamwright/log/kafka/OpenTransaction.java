@@ -26,7 +26,6 @@ final class OpenTransaction {
     // Volatile: set by the committing thread, read by the owner.
     private volatile boolean outcomeUnknown;
     private @Nullable Long startNanos;
-    private boolean endRequested;
     /** Completes when all blocking calls queued so far have finished. */
     private CompletableFuture<?> calls = CompletableFuture.completedFuture(null);
 
@@ -76,14 +75,6 @@ final class OpenTransaction {
 
     boolean outcomeIsUnknown() {
         return outcomeUnknown;
-    }
-
-    void requestEnd() {
-        endRequested = true;
-    }
-
-    boolean isEndRequested() {
-        return endRequested;
     }
 
     CompletableFuture<?> calls() {

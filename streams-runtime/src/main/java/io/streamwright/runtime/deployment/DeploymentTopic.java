@@ -12,7 +12,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.scan.CommittedScan;
+import io.streamwright.log.client.CommittedScan;
 import io.streamwright.loop.Clock;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

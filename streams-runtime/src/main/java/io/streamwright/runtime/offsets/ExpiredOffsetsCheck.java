@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.scan.CommittedScan;
+import io.streamwright.log.client.CommittedScan;
 import io.streamwright.processor.assignment.TaskInfo;
 import io.streamwright.processor.assignment.TaskTopicPartition;
 import java.util.Collection;

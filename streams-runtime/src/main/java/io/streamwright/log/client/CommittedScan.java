@@ -1,4 +1,4 @@
-package io.streamwright.log.scan;
+package io.streamwright.log.client;
 
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogClient;

@@ -1,0 +1,155 @@
+package io.streamwright.log.client;
+
+import io.streamwright.loop.Owner;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces the order of calls that {@link io.streamwright.log.TransactionalWriter} specifies.
+ *
+ * <p>Each transaction is confined to one thread; another thread may begin the next. Any thread may close.
+ *
+ * @param <T> the writer's state for one transaction
+ */
+public final class WriterCallOrder<T> {
+    private final String transactionalId;
+
+    private Owner owner;
+
+    /** Kept until a commit or abort is known to have succeeded. */
+    private @Nullable T transaction;
+
+    /** The last commit or abort, until its result is applied. */
+    private @Nullable Ending ending;
+
+    private boolean endRequested;
+    private boolean committed;
+
+    // Volatile: closing the log closes its writers from another thread.
+    private volatile boolean closed;
+
+    public WriterCallOrder(String transactionalId) {
+        this.transactionalId = transactionalId;
+        this.owner = unowned();
+    }
+
+    private Owner unowned() {
+        return new Owner("transaction of writer " + transactionalId);
+    }
+
+    /** Begins a transaction, whose state is created only if the previous one has ended. */
+    public void begin(Supplier<T> next) {
+        settle();
+        if (transaction != null) {
+            throw alreadyOpen(transactionalId);
+        }
+        transaction = next.get();
+        endRequested = false;
+        committed = false;
+    }
+
+    /** Returns the open transaction. Throws if there is none, or if its commit or abort is in flight. */
+    public T current() {
+        settle();
+        if (transaction == null) {
+            throw new IllegalStateException("no transaction of " + transactionalId + " is open: begin one first");
+        }
+        return transaction;
+    }
+
+    /** Applies the result of the last commit or abort. */
+    private void settle() {
+        Ending last = ending;
+        boolean hasEnded = last != null && last.reply().isDone();
+        if (transaction == null || hasEnded) {
+            owner = unowned();
+        }
+        owner.check();
+        if (closed) {
+            throw new IllegalStateException("writer " + transactionalId + " is closed");
+        }
+        if (last == null) {
+            return;
+        }
+        if (!hasEnded) {
+            throw endInFlight(transactionalId);
+        }
+        ending = null;
+        if (!last.reply().isCompletedExceptionally()) {
+            committed = last.isCommit();
+            transaction = null;
+        }
+    }
+
+    /** Returns whether a commit or abort of the open transaction was attempted. */
+    public boolean isEndRequested() {
+        return endRequested;
+    }
+
+    /** Throws if the open transaction takes no more writes, because a commit or abort was attempted. */
+    public void requireWritable() {
+        if (endRequested) {
+            throw writeAfterEnd(transactionalId);
+        }
+    }
+
+    /** Aborts the open transaction with the given function. Without one, fails only after a commit. */
+    public CompletableFuture<@Nullable Void> abort(Function<T, CompletableFuture<@Nullable Void>> abortOpen) {
+        settle();
+        if (transaction != null) {
+            return abortOpen.apply(transaction);
+        }
+        if (committed) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the transaction of " + transactionalId
+                    + " was committed and cannot be aborted any more: begin the next one"));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Ends a transaction that the log has not seen. */
+    public void endEmpty() {
+        transaction = null;
+    }
+
+    /** Tracks a commit or abort. Returns the caller's future, which completes once the writer takes calls again. */
+    public <V extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> end(
+            boolean isCommit, CompletableFuture<V> reply, Function<V, R> toResult) {
+        endRequested = true;
+        ending = new Ending(isCommit, reply);
+        CompletableFuture<R> result = new CompletableFuture<>();
+        // Not thenApply: it would wrap the failure, and callers expect the log's own exception.
+        var unused = reply.whenComplete((value, failure) -> {
+            if (failure == null) {
+                result.complete(toResult.apply(value));
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    public void close() {
+        closed = true;
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    public static IllegalStateException alreadyOpen(String id) {
+        return new IllegalStateException("a transaction of " + id + " is open: commit or abort it first");
+    }
+
+    public static IllegalStateException endInFlight(String id) {
+        return new IllegalStateException("the transaction of " + id + " is still being ended: wait for its future");
+    }
+
+    public static IllegalStateException writeAfterEnd(String id) {
+        return new IllegalStateException(
+                "the end of the transaction of " + id + " was tried: commit again, or abort it");
+    }
+
+    private record Ending(boolean isCommit, CompletableFuture<?> reply) {}
+}
