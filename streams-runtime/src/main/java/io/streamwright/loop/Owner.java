@@ -1,5 +1,6 @@
 package io.streamwright.loop;
 
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class Owner {
     private final String what;
     private final boolean isChecked;
-    // Volatile so that other threads see the current owner; one read per batch is negligible.
-    private volatile @Nullable Thread thread;
+    private final AtomicReference<@Nullable Thread> thread = new AtomicReference<>();
 
     /** Creates a check for the object that {@code what} names in error messages. */
     public Owner(String what) {
@@ -35,20 +35,19 @@ public final class Owner {
      */
     public void check() {
         Thread current = Thread.currentThread();
-        Thread owner = thread;
-        if (owner == current || !isChecked) {
+        if (thread.get() == current || !isChecked) {
             return;
         }
+        Thread owner = thread.compareAndExchange(null, current);
         if (owner != null) {
             throw new IllegalStateException(
                     what + " belongs to thread " + owner.getName() + " and was touched by " + current.getName());
         }
-        thread = current;
     }
 
     /** Releases ownership so that another thread can take it. Must be called by the owner. */
     public void release() {
         check();
-        thread = null;
+        thread.set(null);
     }
 }
