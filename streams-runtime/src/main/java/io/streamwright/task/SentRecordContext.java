@@ -3,7 +3,7 @@ package io.streamwright.task;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.RecordContext;
 import io.streamwright.processor.api.Record;
-import org.apache.kafka.common.TopicPartition;
+import io.streamwright.processor.api.RecordMetadata;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
@@ -14,19 +14,17 @@ import org.jspecify.annotations.Nullable;
 record SentRecordContext(Cursor cursor, Record<?, ?> record) implements RecordContext {
     @Override
     public @Nullable String topic() {
-        TopicPartition source = cursor.partition();
-        return source == null ? null : source.topic();
+        return cursor.recordMetadata().map(RecordMetadata::topic).orElse(null);
     }
 
     @Override
     public int partition() {
-        TopicPartition source = cursor.partition();
-        return source == null ? -1 : source.partition();
+        return cursor.recordMetadata().map(RecordMetadata::partition).orElse(-1);
     }
 
     @Override
     public long offset() {
-        return cursor.offset();
+        return cursor.recordMetadata().map(RecordMetadata::offset).orElse(-1L);
     }
 
     @Override
@@ -41,13 +39,18 @@ record SentRecordContext(Cursor cursor, Record<?, ?> record) implements RecordCo
 
     @Override
     public byte @Nullable [] sourceRawKey() {
-        LogRecord raw = cursor.raw();
+        LogRecord raw = raw();
         return raw == null ? null : raw.key();
     }
 
     @Override
     public byte @Nullable [] sourceRawValue() {
-        LogRecord raw = cursor.raw();
+        LogRecord raw = raw();
         return raw == null ? null : raw.value();
+    }
+
+    /** A buffered result has lost the bytes of its input record. */
+    private @Nullable LogRecord raw() {
+        return cursor.elsewhere() == null ? cursor.raw() : null;
     }
 }
