@@ -11,10 +11,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LocationAwareLogger;
 
 /** Captures the warnings of one class. Tests log only errors, and slf4j-simple has no method to change that. */
-final class Warnings {
+public final class Warnings {
     private Warnings() {}
 
-    static List<String> of(Class<?> source, Runnable action) {
+    public static List<String> of(Class<?> source, Runnable action) {
         Logger logger = LoggerFactory.getLogger(source);
         var captured = new ByteArrayOutputStream();
         PrintStream original = System.err;

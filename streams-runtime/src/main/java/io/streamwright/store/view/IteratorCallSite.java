@@ -1,28 +1,22 @@
 package io.streamwright.store.view;
 
-import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Finds the call site that is opening an iterator, for leak warnings. */
 public final class IteratorCallSite {
-    /** The packages whose stack frames are skipped. */
-    private static final Set<String> OURS = Set.of(
-            "io.streamwright.store",
-            "io.streamwright.store.view",
-            "io.streamwright.state",
-            "io.streamwright.runtime.query");
+    /** The classes between the user's call and the iterator. */
+    private static final Pattern ENGINE = Pattern.compile(
+            "java\\..*|io\\.streamwright\\.((store|state|runtime\\.query)\\..*|runtime\\.QueryableApp)");
 
     private IteratorCallSite() {}
 
     /** Returns class, method and line, as a stack trace shows them. */
     public static String find() {
-        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.filter(frame -> !isOurs(frame.getDeclaringClass()))
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(
+                                frame -> !ENGINE.matcher(frame.getClassName()).matches())
                         .findFirst()
                         .map(frame -> frame.toStackTraceElement().toString())
                         .orElse("an unknown place"));
-    }
-
-    private static boolean isOurs(Class<?> type) {
-        return OURS.contains(type.getPackageName()) || type.getPackageName().startsWith("java.");
     }
 }
