@@ -36,9 +36,13 @@ final class FollowerFailureTest extends RestoreFixture {
         return List.of(new IllegalStateException("unchecked"), new IOException("checked"), new Error("error"));
     }
 
+    static List<Throwable> fatalInListeners() {
+        return List.of(new IOException("checked"), new Error("error"));
+    }
+
     static Stream<Arguments> restoreCallbacks() {
         return Stream.of("onRestoreStart", "onBatchRestored", "onRestoreEnd")
-                .flatMap(method -> throwables().stream().map(thrown -> Arguments.of(method, thrown)));
+                .flatMap(method -> fatalInListeners().stream().map(thrown -> Arguments.of(method, thrown)));
     }
 
     @ParameterizedTest
@@ -52,6 +56,21 @@ final class FollowerFailureTest extends RestoreFixture {
             StreamsApp app = app(topology, "second");
             app.setGlobalStateRestoreListener(new ThrowingListener(method::equals, thrown));
             assertFails(app, thrown);
+        }
+    }
+
+    @Test
+    void restoreListenerThrowsARuntimeException_restorationContinues() throws InterruptedException {
+        connect("memory:" + id);
+        writeOnes(3);
+        run(sum(), "first");
+
+        try (StreamsApp app = app(sum(), "second")) {
+            app.setGlobalStateRestoreListener(
+                    new ThrowingListener(method -> true, new IllegalStateException("always")));
+            app.start();
+
+            assertThat(rows(app, STORE)).isEqualTo(Map.of("a", "3"));
         }
     }
 
@@ -117,7 +136,7 @@ final class FollowerFailureTest extends RestoreFixture {
             active.start();
             awaitCaughtUp(active);
 
-            for (Throwable thrown : throwables()) {
+            for (Throwable thrown : fatalInListeners()) {
                 StreamsApp standby = app(sum(), thrown.getMessage(), settings);
                 standby.setStandbyUpdateListener(new ThrowingListener(method -> true, thrown));
                 assertFails(standby, thrown);

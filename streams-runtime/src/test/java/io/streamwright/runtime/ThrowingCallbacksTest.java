@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.TransactionAbortableException;
@@ -105,6 +106,8 @@ final class ThrowingCallbacksTest {
             case ASSIGNOR_CONFIGURE, ASSIGNOR_ASSIGN, ASSIGNOR_RESULT -> Outcome.START_THROWS;
             case CLOSE, GLOBAL_CLOSE, STORE_CLOSE, ROCKSDB_CLOSE -> Outcome.CLOSE_FAILS;
             case STATE_LISTENER -> Outcome.LOGGED;
+            // The listeners are proxies, which turn a checked exception into an unchecked one.
+            case RESTORE_LISTENER -> kind == Kind.ERROR ? Outcome.FAILS : Outcome.LOGGED;
             case REPORTER_CHANGE -> kind == Kind.ERROR ? Outcome.FAILS : Outcome.LOGGED;
             case REPORTER_REMOVAL, REPORTER_CLOSE -> kind == Kind.ERROR ? Outcome.CLOSE_FAILS : Outcome.LOGGED;
             default -> Outcome.FAILS;
@@ -135,7 +138,7 @@ final class ThrowingCallbacksTest {
 
     @ParameterizedTest
     @EnumSource
-    void standbyListenerThatThrows_failsItsInstanceOnly(Kind kind) throws InterruptedException {
+    void standbyListenerThatThrows_failsAtMostItsOwnInstance(Kind kind) throws InterruptedException {
         try (SharedGroup group = new SharedGroup();
                 AppHarness shared = new AppHarness(directory, group, harness.address());
                 StreamsApp active = new CallbackApp(any -> {}).create(shared, false, "num.standby.replicas", "1")) {
@@ -150,8 +153,15 @@ final class ThrowingCallbacksTest {
 
             standby.start();
 
-            assertFailed(standby);
-            assertThat(handled).contains(standby.failure().orElseThrow());
+            if (kind != Kind.ERROR) {
+                assertThat(thrown.await(AppHarness.LONG.toSeconds(), TimeUnit.SECONDS))
+                        .isTrue();
+                assertThat(standby.close(AppHarness.LONG)).isTrue();
+                assertThat(standby.failure()).isEmpty();
+            } else {
+                assertFailed(standby);
+                assertThat(handled).contains(standby.failure().orElseThrow());
+            }
             assertThat(active.failure()).isEmpty();
         }
     }
