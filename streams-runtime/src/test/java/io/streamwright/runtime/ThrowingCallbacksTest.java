@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import io.streamwright.errors.TransactionErrorHandler;
+import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.runtime.CallbackApp.UserCallback;
@@ -17,15 +19,25 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerInterceptor;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerInterceptor;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -189,6 +201,55 @@ final class ThrowingCallbacksTest {
         }
     }
 
+    static Stream<Arguments> interceptorCases() {
+        return Stream.of("onConsume", "onSend", "onAcknowledgement")
+                .flatMap(method -> Stream.of(Kind.values()).map(kind -> Arguments.of(method, kind)));
+    }
+
+    /** Kafka's clients log the exceptions of an interceptor, but let errors pass. */
+    @Tag("broker")
+    @ParameterizedTest(name = "{0} {1}")
+    @MethodSource("interceptorCases")
+    void clientInterceptorThatThrows_isReportedOrSurvived_andARestartLosesNothing(String method, Kind kind)
+            throws InterruptedException {
+        String id = "throwing-" + method + "-" + kind;
+        Topology copy = new Topology().addSource("source", id).addSink("sink", id + "-out", "source");
+        try (AppHarness kafka =
+                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+            kafka.createTopic(id, 1);
+            kafka.createTopic(id + "-out", 1);
+            kafka.write(id, "a", "1");
+            String client = method.equals("onConsume") ? "main.consumer." : "producer.";
+            Properties settings =
+                    kafka.settings("application.id", id, client + "interceptor.classes", Interceptor.class.getName());
+            settings.put(client + CallbackApp.HOOK_SETTING, (Consumer<String>) called -> {
+                if (called.equals(method)) {
+                    thrown.countDown();
+                    undeclared(kind.create(MESSAGE));
+                }
+            });
+            if (kind == Kind.ERROR && method.equals("onAcknowledgement")) {
+                // The error ends the producer's I/O thread, so the commit gets no response.
+                settings.put("request.timeout.ms", "2000");
+                settings.put("transaction.error.handler", (TransactionErrorHandler)
+                        context -> TransactionErrorResponse.shutdownClient());
+            }
+            StreamsApp app = kafka.app(copy, settings);
+
+            if (kind == Kind.ERROR) {
+                app.start();
+                assertThat(AppHarness.awaitFailure(app))
+                        .hasStackTraceContaining(method.equals("onAcknowledgement") ? "no response within" : MESSAGE);
+                kafka.runToEnd(copy, "application.id", id);
+            } else {
+                runAndClose(app);
+            }
+
+            assertThat(thrown.getCount()).isZero();
+            assertThat(kafka.read(id + "-out")).containsExactly("a=1@0");
+        }
+    }
+
     /** The callback throws from {@code start()} on: before that, the caller gets the exception. */
     private StreamsApp throwingAt(UserCallback callback, Kind kind, AppHarness on, String... settings) {
         AtomicBoolean armed = new AtomicBoolean();
@@ -254,5 +315,39 @@ final class ThrowingCallbacksTest {
         FAILS,
         CLOSE_FAILS,
         LOGGED
+    }
+
+    public static final class Interceptor
+            implements ProducerInterceptor<byte[], byte[]>, ConsumerInterceptor<byte[], byte[]> {
+        private Consumer<String> hook;
+
+        @Override
+        @SuppressWarnings("unchecked") // set by the test
+        public void configure(Map<String, ?> settings) {
+            hook = (Consumer<String>) settings.get(CallbackApp.HOOK_SETTING);
+        }
+
+        @Override
+        public ConsumerRecords<byte[], byte[]> onConsume(ConsumerRecords<byte[], byte[]> records) {
+            hook.accept("onConsume");
+            return records;
+        }
+
+        @Override
+        public ProducerRecord<byte[], byte[]> onSend(ProducerRecord<byte[], byte[]> record) {
+            hook.accept("onSend");
+            return record;
+        }
+
+        @Override
+        public void onAcknowledgement(RecordMetadata metadata, Exception error) {
+            hook.accept("onAcknowledgement");
+        }
+
+        @Override
+        public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {}
+
+        @Override
+        public void close() {}
     }
 }
