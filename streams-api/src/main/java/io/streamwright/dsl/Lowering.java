@@ -113,9 +113,12 @@ final class Lowering implements PlanNode.Cases {
             if (node instanceof TableNode table) {
                 Optional<String> topic =
                         table instanceof TableSource source ? Optional.of(source.topic()) : Optional.empty();
+                Set<String> keyedSources = table instanceof Aggregation || table instanceof StreamTable
+                        ? plan.sourceNames(table.id())
+                        : Set.of();
                 roles.storeOf(table)
-                        .ifPresent(store ->
-                                graph.describeStore(store.storeName(), new StoreContent(store.windows(), topic)));
+                        .ifPresent(store -> graph.describeStore(
+                                store.storeName(), new StoreContent(store.windows(), topic, keyedSources)));
             }
         }
     }

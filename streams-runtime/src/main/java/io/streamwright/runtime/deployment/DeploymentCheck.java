@@ -50,6 +50,7 @@ public final class DeploymentCheck {
     private final Set<String> acceptedChanges;
     private final LogTopics topics;
     private final DeploymentTopic deploymentTopic;
+    private final MergedInputsCheck mergedInputs;
     private boolean needsRecording;
 
     public DeploymentCheck(Blueprint topology, TaskLayout plan, StreamsConfig config, LogClient log, Clock clock) {
@@ -59,6 +60,7 @@ public final class DeploymentCheck {
         this.acceptedChanges = Set.copyOf(config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG));
         this.topics = log.topics();
         this.deploymentTopic = new DeploymentTopic(log, applicationId, clock);
+        this.mergedInputs = new MergedInputsCheck(topology, plan, topics, applicationId);
         this.config = config;
     }
 
@@ -72,6 +74,7 @@ public final class DeploymentCheck {
         if (topics.areMadeByOthers()) { // the embedded log expires no records
             stores.values().forEach(store -> checkRetention(store, comparison.report()));
         }
+        mergedInputs.verify(comparison.report());
         needsRecording = comparison.hasChanges();
         return comparison.report();
     }
