@@ -13,7 +13,7 @@ final class ErrorWrappers {
     private ErrorWrappers() {}
 
     /** Returns the first of the error and its causes that is no wrapper, or the last that there is. */
-    static Throwable takenOff(Throwable error) {
+    static Throwable unwrap(Throwable error) {
         Throwable current = error;
         for (int i = 0; i < MAX_WRAPPERS && isWrapper(current); i++) {
             Throwable cause = current.getCause();

@@ -6,17 +6,17 @@ import java.util.Optional;
 final class OwnErrorClassifier implements ErrorClassifier {
     private final Class<? extends Throwable> type;
     private final ErrorCategory category;
-    private final ErrorClassifier behind;
+    private final ErrorClassifier delegate;
 
-    OwnErrorClassifier(Class<? extends Throwable> type, ErrorCategory category, ErrorClassifier behind) {
+    OwnErrorClassifier(Class<? extends Throwable> type, ErrorCategory category, ErrorClassifier delegate) {
         this.type = type;
         this.category = category;
-        this.behind = behind;
+        this.delegate = delegate;
     }
 
     /** Returns the category that an exception of this package stands for; empty for any other error. */
     static Optional<ErrorCategory> byException(Throwable error) {
-        Throwable own = ErrorWrappers.takenOff(error);
+        Throwable own = ErrorWrappers.unwrap(error);
         if (own instanceof ProducerRetriableTransactionException) {
             return Optional.of(ErrorCategory.PRODUCER_RETRIABLE);
         }
@@ -36,15 +36,15 @@ final class OwnErrorClassifier implements ErrorClassifier {
 
     @Override
     public ErrorCategory classify(Throwable error, TransactionApi api) {
-        return fits(error) ? category : behind.classify(error, api);
+        return matches(error) ? category : delegate.classify(error, api);
     }
 
     @Override
     public Optional<ErrorCategory> ownCategory(Throwable error) {
-        return fits(error) ? Optional.of(category) : behind.ownCategory(error);
+        return matches(error) ? Optional.of(category) : delegate.ownCategory(error);
     }
 
-    private boolean fits(Throwable error) {
-        return type.isInstance(ErrorWrappers.takenOff(error));
+    private boolean matches(Throwable error) {
+        return type.isInstance(ErrorWrappers.unwrap(error));
     }
 }

@@ -15,7 +15,7 @@ final class StandardErrorClassifier implements ErrorClassifier {
 
     @Override
     public ErrorCategory classify(Throwable error, TransactionApi api) {
-        for (Class<?> type = ErrorWrappers.takenOff(error).getClass(); type != null; type = type.getSuperclass()) {
+        for (Class<?> type = ErrorWrappers.unwrap(error).getClass(); type != null; type = type.getSuperclass()) {
             StandardErrorCategories.Row row = table.get(type.getName());
             if (row != null) {
                 return row.category(api);

@@ -12,7 +12,7 @@ public interface Jitter {
     long spread(long waitMs);
 
     /** Returns a jitter of up to 20% in either direction. */
-    static Jitter aFifth() {
+    static Jitter twentyPercent() {
         return waitMs -> {
             long span = waitMs / 5;
             return span == 0

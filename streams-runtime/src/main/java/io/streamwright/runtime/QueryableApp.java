@@ -38,13 +38,13 @@ public abstract class QueryableApp {
     private final MetadataQueries metadata;
     private final RestoreReports reports = new RestoreReports();
 
-    QueryableApp(Blueprint program, StreamsConfig config) {
-        Standing standing = new Standing(config.applicationId());
+    QueryableApp(Blueprint topology, StreamsConfig config) {
+        Status status = new Status(config.applicationId());
         HostInfo configured = HostInfo.buildFromEndpoint(config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG));
         HostInfo host = configured == null ? HostInfo.unavailable() : configured;
         String owner = configured == null ? "this instance" : "this instance, " + configured;
-        this.queries = new StoreQueries(program, tasks, standing, owner);
-        this.metadata = new MetadataQueries(queries, tasks, standing, config.applicationId(), host);
+        this.queries = new StoreQueries(topology, tasks, status, owner);
+        this.metadata = new MetadataQueries(queries, tasks, status, config.applicationId(), host);
     }
 
     /** Returns the current state of this instance. */
@@ -78,7 +78,7 @@ public abstract class QueryableApp {
      */
     public void setStandbyUpdateListener(StandbyUpdateListener listener) {
         requireNotStarted("a standby update listener");
-        reports.ofStandbys().listener(listener);
+        reports.standbys().listener(listener);
     }
 
     void requireNotStarted(String what) {
@@ -235,10 +235,10 @@ public abstract class QueryableApp {
     }
 
     /** Exposes the application's state to queries. */
-    private final class Standing implements AppStatus {
+    private final class Status implements AppStatus {
         private final String applicationId;
 
-        Standing(String applicationId) {
+        Status(String applicationId) {
             this.applicationId = applicationId;
         }
 

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 final class RestoreReports implements RestoreProgress {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreReports.class);
 
-    private final StandbyReports ofStandbys = new StandbyReports();
+    private final StandbyReports standbys = new StandbyReports();
     // Volatile: set before the workers start.
     private volatile @Nullable StateRestoreListener listener;
 
@@ -22,33 +22,33 @@ final class RestoreReports implements RestoreProgress {
         listener = newListener;
     }
 
-    StandbyReports ofStandbys() {
-        return ofStandbys;
+    StandbyReports standbys() {
+        return standbys;
     }
 
     @Override
     public void started(String store, TopicPartition changelog, long startOffset, long endOffset) {
         LOG.info("restore store={} changelog={} from={} to={}", store, changelog, startOffset, endOffset);
-        tell(told -> told.onRestoreStart(changelog, store, startOffset, endOffset));
+        callListener(user -> user.onRestoreStart(changelog, store, startOffset, endOffset));
     }
 
     @Override
     public void restored(String store, TopicPartition changelog, long nextOffset, long records) {
-        tell(told -> told.onBatchRestored(changelog, store, nextOffset, records));
+        callListener(user -> user.onBatchRestored(changelog, store, nextOffset, records));
     }
 
     @Override
     public void finished(String store, TopicPartition changelog, long records) {
         LOG.info("restored store={} changelog={} records={}", store, changelog, records);
-        tell(told -> told.onRestoreEnd(changelog, store, records));
+        callListener(user -> user.onRestoreEnd(changelog, store, records));
     }
 
     @Override
     public void suspended(String store, TopicPartition changelog, long records) {
-        tell(told -> told.onRestoreSuspended(changelog, store, records));
+        callListener(user -> user.onRestoreSuspended(changelog, store, records));
     }
 
-    private void tell(Consumer<StateRestoreListener> call) {
+    private void callListener(Consumer<StateRestoreListener> call) {
         ListenerFailedException.guard(listener, call);
     }
 }

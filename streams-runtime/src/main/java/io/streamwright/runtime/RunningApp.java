@@ -102,7 +102,7 @@ final class RunningApp {
                                 services.clock()),
                         id -> engine.createStandby(layout.task(id)),
                         member.localState(),
-                        services.restoreReports().ofStandbys(),
+                        services.restoreReports().standbys(),
                         services.localTasks(),
                         participant::standbyCaughtUp,
                         services.supervisor()));
@@ -152,7 +152,7 @@ final class RunningApp {
     }
 
     private void leaveGroup(boolean keepsMembership) {
-        participant.awaitStopTold(GROUP_SHUTDOWN_TIMEOUT);
+        participant.awaitShutdownSent(GROUP_SHUTDOWN_TIMEOUT);
         if (keepsMembership) {
             membership.suspend();
         } else {
@@ -174,7 +174,7 @@ final class RunningApp {
     /** Applies the first assignment. Workers start once any global stores are restored. */
     void start() {
         participant.begin(workers);
-        engine.globalLoop().ifPresentOrElse(loop -> loop.start(workers::start, workers::giveUp), workers::start);
+        engine.globalLoop().ifPresentOrElse(loop -> loop.start(workers::start, workers::abandon), workers::start);
     }
 
     LogClient log() {
@@ -189,7 +189,7 @@ final class RunningApp {
 
     Set<ThreadMetadata> threads(MetadataQueries metadata) {
         Set<ThreadMetadata> threads = new HashSet<>(metadata.workers(workers.assignment(), log.topics()));
-        metadata.copier(standbys.name()).ifPresent(threads::add);
+        metadata.standbyThread(standbys.name()).ifPresent(threads::add);
         return threads;
     }
 
@@ -220,7 +220,7 @@ final class RunningApp {
 
     /** Asks all instances to shut down, through a rebalance. */
     void shutDownGroup(String reason) {
-        participant.requestStop(reason);
+        participant.requestShutdown(reason);
         membership.requestRound();
     }
 

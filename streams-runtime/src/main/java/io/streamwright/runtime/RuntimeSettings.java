@@ -44,7 +44,7 @@ record RuntimeSettings(
                 config.getLong(StreamsConfig.TASK_TIMEOUT_MS_CONFIG),
                 config.getInt(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG),
                 config.getLong(StreamsConfig.RETRY_BACKOFF_MS_CONFIG),
-                Jitter.aFifth());
+                Jitter.twentyPercent());
     }
 
     private static boolean hasOffsetReset(StreamsConfig config) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * thread that starts it.
  */
 public final class SteppedApp {
-    private final Blueprint program;
+    private final Blueprint blueprint;
     private final StreamsConfig config;
     private final RuntimeSettings settings;
     private final LogClient log;
@@ -53,18 +53,18 @@ public final class SteppedApp {
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
     public SteppedApp(Topology topology, StreamsConfig config, LogClient log, Path stateDirectory, Clock clock) {
-        this.program = topology.blueprint(config);
+        this.blueprint = topology.blueprint(config);
         this.config = topology.settings(config);
-        this.settings = byHand(RuntimeSettings.of(this.config), stateDirectory);
+        this.settings = deterministic(RuntimeSettings.of(this.config), stateDirectory);
         this.log = log;
         this.clock = clock;
-        TopologyCheck.check(program, settings);
+        TopologyCheck.check(blueprint, settings);
         TopologyCheck.checkNames(topology, this.config);
         this.metrics = new AppMetrics(settings.applicationId(), config.metricConfig(), List.of());
     }
 
     /** Returns deterministic settings: one worker, no poll timeout and no jitter. */
-    private static RuntimeSettings byHand(RuntimeSettings given, Path stateDirectory) {
+    private static RuntimeSettings deterministic(RuntimeSettings given, Path stateDirectory) {
         ErrorRules errors = given.workers().errors();
         return new RuntimeSettings(
                 given.applicationId(),
@@ -79,7 +79,7 @@ public final class SteppedApp {
                                 errors.classifier(),
                                 errors.handler(),
                                 errors.taskTimeoutMs(),
-                                errors.answerTimeoutMs(),
+                                errors.requestTimeoutMs(),
                                 errors.retryBackoffMs(),
                                 Jitter.NONE)),
                 given.offsetReset(),
@@ -101,13 +101,13 @@ public final class SteppedApp {
         }
         TopicSetup topics = new TopicSetup(log.topics(), true, 1);
         TaskLayout plan =
-                LayoutResolver.plan(program, settings.applicationId(), topics, InternalTopicSettings.of(config));
+                LayoutResolver.plan(blueprint, settings.applicationId(), topics, InternalTopicSettings.of(config));
         GroupMembership membership = log.join(settings.applicationId());
         cleanup.add(membership::close);
         try {
             topics.createMissing(plan.internalTopics());
             var services = new AppServices(
-                    program,
+                    blueprint,
                     settings,
                     clock,
                     new FailureCollector(),

@@ -42,11 +42,11 @@ import org.jspecify.annotations.Nullable;
  */
 public class StreamsApp extends QueryableApp implements AutoCloseable {
     /** How often {@link #awaitCaughtUp} rechecks, since input can change without any task reporting it. */
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+    private static final Duration RECHECK_INTERVAL = Duration.ofMillis(50);
 
     private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
-    private final Blueprint program;
+    private final Blueprint blueprint;
     private final StreamsConfig config;
     private final LogProvider logProvider;
     private final RuntimeSettings settings;
@@ -101,19 +101,20 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      */
     public StreamsApp(Topology topology, StreamsConfig config, LogProvider logProvider) {
         super(topology.blueprint(config), config);
-        this.program = topology.blueprint(config);
+        this.blueprint = topology.blueprint(config);
         this.config = topology.settings(config);
         this.logProvider = logProvider;
         this.settings = RuntimeSettings.of(this.config);
         this.lifecycle = new Lifecycle(settings.applicationId(), board, cleanup);
-        TopologyCheck.check(program, settings);
+        TopologyCheck.check(blueprint, settings);
         TopologyCheck.checkNames(topology, this.config);
         this.metrics = settings.metrics(config);
         cleanup.add(metrics::close);
         metrics.addClientGauge("state", "The state of the application", () -> state().name());
         metrics.addClientGauge("application-id", "The id of the application", settings::applicationId);
-        metrics.addClientGauge("alive-stream-threads", "How many workers run", lifecycle::threadCount);
-        metrics.addClientGauge("topology-description", "The program", topology.describe()::toString);
+        metrics.addClientGauge("alive-stream-threads", "The number of running threads", lifecycle::threadCount);
+        metrics.addClientGauge(
+                "topology-description", "The description of the topology", topology.describe()::toString);
     }
 
     /**
@@ -135,7 +136,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         cleanup.add(log::close);
         TransactionErrorHandler handler = transactionHandler;
         RuntimeSettings effective = handler == null ? settings : settings.with(handler);
-        var services = new AppServices(program, effective, clock, lifecycle, metrics, board, localTasks(), reports());
+        var services = new AppServices(blueprint, effective, clock, lifecycle, metrics, board, localTasks(), reports());
         return new RunningApp(services, config, log, cleanup, () -> remainsInGroup);
     }
 
@@ -225,7 +226,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         Optional<Worker> removed = running().flatMap(RunningApp::removeWorker);
         if (removed.isPresent() && !lifecycle.isOwnThread() && !removed.get().awaitEnd(timeout)) {
             throw new TimeoutException(
-                    "worker " + removed.get().name() + " has not given its tasks away in " + timeout);
+                    "worker " + removed.get().name() + " has not handed over its tasks within " + timeout);
         }
         return removed.map(Worker::name);
     }
@@ -268,7 +269,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
             if (left <= 0) {
                 return false;
             }
-            board.awaitChange(version, Duration.ofNanos(Math.min(left, LOOK_AGAIN.toNanos())));
+            board.awaitChange(version, Duration.ofNanos(Math.min(left, RECHECK_INTERVAL.toNanos())));
         }
     }
 

@@ -88,7 +88,7 @@ final class TaskDefinitions {
         for (String name : spec.subTopology().stores()) {
             StoreNode node = topology.stores().get(name);
             if (node == null) {
-                throw new IllegalArgumentException("the program has no store " + name);
+                throw new IllegalArgumentException("the topology has no store " + name);
             }
             Optional<TopicPartition> changelog = node.changelog()
                     .map(topic -> new TopicPartition(

@@ -52,7 +52,7 @@ final class Worker {
     /** Mailbox capacity per task, for the pending log response and a few control messages. */
     private static final int MESSAGES_PER_TASK = 4;
 
-    private static final int MESSAGES_OF_APPLICATION = 64;
+    private static final int CONTROL_MESSAGES = 64;
 
     /** The heap size of queued input above which each partition is held to an equal share of this size. */
     private static final long INPUT_BUFFER_BYTES = 32L << 20;
@@ -67,7 +67,7 @@ final class Worker {
     private final WorkerSettings settings;
     private final RunLoop loop;
     private final Mailbox<Runnable> mailbox;
-    private final Map<TaskId, TaskSpec> share = new LinkedHashMap<>();
+    private final Map<TaskId, TaskSpec> assigned = new LinkedHashMap<>();
     private final Map<TaskId, ScheduledTask> tasks = new LinkedHashMap<>();
     /** Tasks that were taken from another worker and are not ready yet. */
     private final Set<TaskId> arriving = new HashSet<>();
@@ -102,7 +102,7 @@ final class Worker {
     /** Creates a worker. Its initial tasks, {@code first}, are created by {@link #start}. */
     Worker(String name, List<TaskSpec> first, Engine engine) {
         this.name = name;
-        first.forEach(task -> share.put(task.id(), task));
+        first.forEach(task -> assigned.put(task.id(), task));
         this.engine = engine;
         this.services = engine.services();
         this.settings = services.settings().workers();
@@ -112,8 +112,7 @@ final class Worker {
         this.purge = engine.createPurge();
         this.commits = new CommitScheduler(this::nowMs);
         this.pollRetries = RetryPolicy.forPolls(settings.errors());
-        this.mailbox =
-                new Mailbox<>(engine.maxTasks() * MESSAGES_PER_TASK + MESSAGES_OF_APPLICATION, this::wakeIfBlocked);
+        this.mailbox = new Mailbox<>(engine.maxTasks() * MESSAGES_PER_TASK + CONTROL_MESSAGES, this::wakeIfBlocked);
     }
 
     /** Makes the worker commit and close all its tasks, then end. Thread-safe. */
@@ -123,7 +122,7 @@ final class Worker {
     }
 
     /** Assigns a task, which must not be open elsewhere. Ignored if the worker is closing. Thread-safe. */
-    void take(TaskSpec task) {
+    void assign(TaskSpec task) {
         mailbox.post(() -> receive(task));
     }
 
@@ -132,9 +131,9 @@ final class Worker {
             return; // the task is not open, so there is nothing to close
         }
         TaskId id = spec.id();
-        share.put(id, spec);
+        assigned.put(id, spec);
         if (leaving.containsKey(id)) {
-            passOn(id);
+            handOver(id);
             return;
         }
         assignReader();
@@ -148,7 +147,7 @@ final class Worker {
      *
      * @param next receives the closed task, on the worker's thread
      */
-    void give(TaskId task, Consumer<TaskSpec> next) {
+    void revoke(TaskId task, Consumer<TaskSpec> next) {
         mailbox.post(() -> {
             leaving.computeIfAbsent(task, any -> new ArrayDeque<>()).add(next);
             ifOpen(task, Task::requestClose);
@@ -168,7 +167,7 @@ final class Worker {
         }
     }
 
-    /** Stops the worker once its tasks are handed over. Call {@link #give} for each of them first. Thread-safe. */
+    /** Stops the worker once its tasks are handed over. Call {@link #revoke} for each of them first. Thread-safe. */
     void requestRetirement() {
         mailbox.post(() -> retiring = true);
     }
@@ -211,7 +210,7 @@ final class Worker {
     }
 
     /** Closes a worker that was never started. Called by the thread that would have started it. */
-    void giveUp() {
+    void abandon() {
         services.supervisor().threadEnded(name, LastSteps.take(List.of(this::close), null));
         ended.countDown();
     }
@@ -220,28 +219,28 @@ final class Worker {
     void start() {
         busy = true;
         assignReader();
-        share.values().forEach(this::open);
+        assigned.values().forEach(this::open);
         // nothing is read before a task has restored and sought its offsets
         paused.pauseAll(byInput.keySet());
     }
 
     private void assignReader() {
-        reader.assign(share.values().stream()
+        reader.assign(assigned.values().stream()
                 .flatMap(task -> task.inputs().keySet().stream())
                 .toList());
     }
 
-    private void open(TaskSpec planned) {
-        TaskId id = planned.id();
+    private void open(TaskSpec spec) {
+        TaskId id = spec.id();
         Task task = engine.createTask(
-                planned,
+                spec,
                 new WorkerInput(reader),
                 event -> mailbox.post(() -> ifOpen(id, open -> open.on(event, nowMs()))));
         var scheduled = new ScheduledTask(task, new TaskMeter(services.metrics(), id, name));
         tasks.put(id, scheduled);
         round = List.copyOf(tasks.values());
         services.localTasks().opened(task.view());
-        planned.inputs().keySet().forEach(partition -> byInput.put(partition, scheduled));
+        spec.inputs().keySet().forEach(partition -> byInput.put(partition, scheduled));
     }
 
     private boolean isDone() {
@@ -277,7 +276,7 @@ final class Worker {
         for (ScheduledTask scheduled : round) {
             report(scheduled, nowMs);
         }
-        passOn();
+        handOver();
         reportReady();
         return busy;
     }
@@ -307,40 +306,40 @@ final class Worker {
     }
 
     /** Hands over the outgoing tasks that have finished closing. */
-    private void passOn() {
+    private void handOver() {
         for (TaskId id : List.copyOf(leaving.keySet())) {
             Task task = task(id);
             if (task != null && task.isClosed() && !closing) {
                 forget(id);
-                passOn(id);
+                handOver(id);
             }
         }
     }
 
-    private void passOn(TaskId id) {
+    private void handOver(TaskId id) {
         Deque<Consumer<TaskSpec>> all = leaving.get(id);
         Consumer<TaskSpec> next = all == null ? null : all.poll();
-        TaskSpec planned = share.remove(id);
-        if (next == null || planned == null) {
-            throw new IllegalStateException("worker " + name + " has no task " + id + " to pass on");
+        TaskSpec spec = assigned.remove(id);
+        if (next == null || spec == null) {
+            throw new IllegalStateException("worker " + name + " has no task " + id + " to hand over");
         }
         leaving.values().removeIf(Deque::isEmpty);
         assignReader();
-        next.accept(planned);
+        next.accept(spec);
     }
 
     private void forget(TaskId id) {
         ScheduledTask scheduled = Objects.requireNonNull(tasks.remove(id));
         round = List.copyOf(tasks.values());
         byInput.values().removeIf(other -> other == scheduled);
-        paused.forget(planned(id).inputs().keySet());
+        paused.forget(spec(id).inputs().keySet());
         services.board().moved(id);
         scheduled.meter().close();
         arriving.remove(id);
     }
 
-    private TaskSpec planned(TaskId id) {
-        return Objects.requireNonNull(share.get(id), () -> "worker " + name + " has no task " + id);
+    private TaskSpec spec(TaskId id) {
+        return Objects.requireNonNull(assigned.get(id), () -> "worker " + name + " has no task " + id);
     }
 
     private void report(ScheduledTask scheduled, long nowMs) {
@@ -348,7 +347,7 @@ final class Worker {
             return;
         }
         Task task = scheduled.task();
-        task.takeFailure().ifPresent(failure -> judge(scheduled, failure));
+        task.takeFailure().ifPresent(failure -> handleFailure(scheduled, failure));
         if (!task.isClosed()) {
             purge.note(task.id(), task::committedOffsets, nowMs);
         }
@@ -414,7 +413,7 @@ final class Worker {
         } catch (InterruptException e) {
             LOG.debug("worker {} was interrupted while it read", name, e); // the next round clears and reports it
         } catch (KafkaException e) {
-            cannotRead(e, nowMs());
+            pollFailed(e, nowMs());
         }
         return false;
     }
@@ -441,7 +440,7 @@ final class Worker {
     }
 
     /** Schedules a retry if the error is retriable or the user's handler asks for one; otherwise shuts down. */
-    private void cannotRead(KafkaException cause, long nowMs) {
+    private void pollFailed(KafkaException cause, long nowMs) {
         OptionalLong backoffMs = pollRetries.backoffMs(cause, nowMs);
         if (backoffMs.isPresent()) {
             LOG.warn("worker {} reads again in {} ms: {}", name, backoffMs.getAsLong(), cause.toString());
@@ -484,7 +483,7 @@ final class Worker {
         return Duration.ofMillis(Math.max(0, deadlineMs - nowMs));
     }
 
-    private void judge(ScheduledTask scheduled, TaskFailure failure) {
+    private void handleFailure(ScheduledTask scheduled, TaskFailure failure) {
         Task task = scheduled.task();
         if (services.supervisor().shouldRetry(failure) && !closing && !task.isClosed()) {
             long backoffMs = scheduled.noteFailure() ? 0 : settings.retryBackoffMs();

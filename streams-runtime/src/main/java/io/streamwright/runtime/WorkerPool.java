@@ -40,13 +40,13 @@ final class WorkerPool implements TaskHolder {
     private final String namePrefix;
     private final Engine engine;
     private final Supervisor supervisor;
-    private final LayoutTracker plan;
+    private final LayoutTracker layout;
     private final Standbys standbys;
     private final GroupMembership membership;
     /** The current or destination worker of each task, including tasks being revoked. */
-    private final Map<TaskId, Worker> homes = new HashMap<>();
+    private final Map<TaskId, Worker> owners = new HashMap<>();
     /** Each task with the inputs it had when it was assigned. */
-    private final Map<TaskId, TaskSpec> taken = new HashMap<>();
+    private final Map<TaskId, TaskSpec> specs = new HashMap<>();
     /** Revoked tasks that are still closing. */
     private final Set<TaskId> leaving = new HashSet<>();
     /** Closing tasks that this instance no longer owns. */
@@ -60,21 +60,21 @@ final class WorkerPool implements TaskHolder {
     /** Workers that have not been started yet. */
     private List<Worker> waiting = List.of();
     /** The target number of workers, given enough tasks. Initially the configured number. */
-    private int wantedWorkers;
+    private int targetWorkers;
 
     private boolean started;
 
     /** Creates a pool with one idle worker, which waits for {@link #start}. */
-    WorkerPool(Engine engine, LayoutTracker plan, Standbys standbys, GroupMembership membership) {
+    WorkerPool(Engine engine, LayoutTracker layout, Standbys standbys, GroupMembership membership) {
         WorkerSettings settings = engine.services().settings().workers();
         this.engine = engine;
         this.supervisor = engine.services().supervisor();
         this.namePrefix = settings.namePrefix();
-        this.wantedWorkers = settings.count();
-        this.plan = plan;
+        this.targetWorkers = settings.count();
+        this.layout = layout;
         this.standbys = standbys;
         this.membership = membership;
-        if (!plan.tasks().isEmpty()) {
+        if (!layout.tasks().isEmpty()) {
             supervisor.rebalanceUntilReady(Set.of(ASSIGNMENT));
             var first = new Worker(freeName(), List.of(), engine);
             supervisor.addInitialThread(first.name());
@@ -83,12 +83,13 @@ final class WorkerPool implements TaskHolder {
     }
 
     /** Adds a worker, and starts it if the pool has started. */
-    private void admit(Worker made) {
-        workers = ImmutableList.<Worker>builder().addAll(workers).add(made).build();
+    private void admit(Worker worker) {
+        workers = ImmutableList.<Worker>builder().addAll(workers).add(worker).build();
         if (started) {
-            run(made);
+            run(worker);
         } else {
-            waiting = ImmutableList.<Worker>builder().addAll(waiting).add(made).build();
+            waiting =
+                    ImmutableList.<Worker>builder().addAll(waiting).add(worker).build();
         }
     }
 
@@ -98,45 +99,45 @@ final class WorkerPool implements TaskHolder {
     }
 
     /** Closes the unstarted workers when the application shuts down during startup. */
-    void giveUp() {
-        takeWaiting().forEach(Worker::giveUp);
+    void abandon() {
+        takeWaiting().forEach(Worker::abandon);
     }
 
     private synchronized List<Worker> takeWaiting() {
-        List<Worker> taken = waiting;
+        List<Worker> unstarted = waiting;
         waiting = List.of();
-        return taken;
+        return unstarted;
     }
 
     @Override
     public synchronized void run(Set<TaskId> wanted, Set<TaskId> standby) {
         requireKnown(wanted);
         requireKnown(standby);
-        Set<TaskId> coming = new TreeSet<>();
+        Set<TaskId> added = new TreeSet<>();
         for (TaskId task : new TreeSet<>(wanted)) {
-            if (!homes.containsKey(task)) {
-                coming.add(task);
-            } else if (leaving.contains(task) || !plan.task(task).equals(taken.get(task))) {
+            if (!owners.containsKey(task)) {
+                added.add(task);
+            } else if (leaving.contains(task) || !layout.task(task).equals(specs.get(task))) {
                 returning.add(task); // reopens with its current inputs
             }
         }
         returning.retainAll(wanted);
-        growFor(homes.size() + coming.size());
-        takeUp(coming);
-        homes.keySet().stream()
+        growFor(owners.size() + added.size());
+        assign(added);
+        owners.keySet().stream()
                 .filter(task -> !leaving.contains(task) && (!wanted.contains(task) || returning.contains(task)))
                 .sorted()
                 .toList()
-                .forEach(task -> letGo(task, false));
+                .forEach(task -> revoke(task, false));
         standbys.follow(standby);
         supervisor.ready(ASSIGNMENT);
     }
 
     private void requireKnown(Set<TaskId> given) {
         for (TaskId task : new TreeSet<>(given)) {
-            if (!plan.tasks().containsKey(task)) {
+            if (!layout.tasks().containsKey(task)) {
                 throw new IllegalArgumentException("the group's leader gives this instance task " + task
-                        + ", which its program does not have: run the same program on all instances");
+                        + ", which its topology does not have: run the same topology on all instances");
             }
         }
     }
@@ -144,9 +145,9 @@ final class WorkerPool implements TaskHolder {
     @Override
     public synchronized void drop() {
         returning.clear();
-        homes.keySet().stream().sorted().toList().forEach(task -> {
+        owners.keySet().stream().sorted().toList().forEach(task -> {
             lost.add(task);
-            letGo(task, true);
+            revoke(task, true);
         });
         supervisor.rebalanceUntilReady(Set.of(ASSIGNMENT));
     }
@@ -154,24 +155,24 @@ final class WorkerPool implements TaskHolder {
     @Override
     public synchronized Set<TaskId> held() {
         // A lost task that was assigned here again reopens once closed, so no other instance may get it.
-        return homes.keySet().stream()
+        return owners.keySet().stream()
                 .filter(task -> !lost.contains(task) || returning.contains(task))
                 .collect(Collectors.toSet());
     }
 
     @Override
     public synchronized Set<TaskId> present() {
-        return Set.copyOf(homes.keySet());
+        return Set.copyOf(owners.keySet());
     }
 
     private void growFor(int taskCount) {
-        while (workers.size() < Math.min(wantedWorkers, taskCount)) {
-            Optional<Worker> made = join();
-            if (made.isEmpty()) {
+        while (workers.size() < Math.min(targetWorkers, taskCount)) {
+            Optional<Worker> worker = join();
+            if (worker.isEmpty()) {
                 return; // the application is closing
             }
-            admit(made.get());
-            closeIfMissed(made.get());
+            admit(worker.get());
+            closeIfMissed(worker.get());
         }
     }
 
@@ -190,38 +191,38 @@ final class WorkerPool implements TaskHolder {
     }
 
     /** A concurrent close may have missed a newly added worker. */
-    private void closeIfMissed(Worker made) {
+    private void closeIfMissed(Worker worker) {
         if (!supervisor.isActive()) {
-            made.requestClose();
+            worker.requestClose();
         }
     }
 
-    private void takeUp(Set<TaskId> coming) {
-        if (coming.isEmpty()) {
+    private void assign(Set<TaskId> added) {
+        if (added.isEmpty()) {
             return;
         }
-        supervisor.rebalanceUntilReady(coming.stream().map(TaskId::toString).collect(Collectors.toUnmodifiableSet()));
-        for (TaskId task : coming) {
-            Worker home = idlest(workers, Map.of());
-            TaskSpec planned = plan.task(task);
-            homes.put(task, home);
-            taken.put(task, planned);
-            standbys.release(task, () -> home.take(planned));
+        supervisor.rebalanceUntilReady(added.stream().map(TaskId::toString).collect(Collectors.toUnmodifiableSet()));
+        for (TaskId task : added) {
+            Worker owner = idlest(workers, Map.of());
+            TaskSpec spec = layout.task(task);
+            owners.put(task, owner);
+            specs.put(task, spec);
+            standbys.release(task, () -> owner.assign(spec));
         }
     }
 
-    private void letGo(TaskId task, boolean atOnce) {
-        Worker home = homes.get(task);
-        if (home == null) {
+    private void revoke(TaskId task, boolean withoutCommit) {
+        Worker owner = owners.get(task);
+        if (owner == null) {
             throw new IllegalStateException("task " + task + " has no worker");
         }
         boolean first = leaving.add(task);
         if (first) {
             supervisor.ready(task.toString());
-            home.give(task, this::released);
+            owner.revoke(task, this::released);
         }
-        if (atOnce) {
-            home.drop(task);
+        if (withoutCommit) {
+            owner.drop(task);
         }
     }
 
@@ -229,13 +230,13 @@ final class WorkerPool implements TaskHolder {
     private void released(TaskSpec task) {
         boolean last;
         synchronized (this) {
-            homes.remove(task.id());
-            taken.remove(task.id());
+            owners.remove(task.id());
+            specs.remove(task.id());
             leaving.remove(task.id());
             lost.remove(task.id());
             // The set of tasks may have changed meanwhile; the next assignment will reflect that.
-            if (returning.remove(task.id()) && plan.tasks().containsKey(task.id())) {
-                takeUp(Set.of(task.id()));
+            if (returning.remove(task.id()) && layout.tasks().containsKey(task.id())) {
+                assign(Set.of(task.id()));
             }
             last = leaving.isEmpty();
         }
@@ -244,13 +245,13 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
-    private TaskSpec taken(TaskId task) {
-        return Objects.requireNonNull(taken.get(task), () -> "task " + task + " was not taken up");
+    private TaskSpec spec(TaskId task) {
+        return Objects.requireNonNull(specs.get(task), () -> "task " + task + " is not assigned");
     }
 
     @Override
-    public synchronized int wantedWorkers() {
-        return wantedWorkers;
+    public synchronized int targetWorkers() {
+        return targetWorkers;
     }
 
     private static void run(Worker worker) {
@@ -273,8 +274,8 @@ final class WorkerPool implements TaskHolder {
         }
         Worker added = joined.get();
         admit(added);
-        wantedWorkers = Math.max(wantedWorkers, workers.size());
-        Map<TaskId, Worker> moves = evenOut(added);
+        targetWorkers = Math.max(targetWorkers, workers.size());
+        Map<TaskId, Worker> moves = balance(added);
         move(moves);
         closeIfMissed(added);
         LOG.info("worker {} was added and gets tasks={}", added.name(), moves.keySet());
@@ -282,16 +283,16 @@ final class WorkerPool implements TaskHolder {
     }
 
     private String freeName() {
-        Set<String> taken = workers.stream().map(Worker::name).collect(Collectors.toSet());
-        retired.forEach(worker -> taken.add(worker.name()));
+        Set<String> names = workers.stream().map(Worker::name).collect(Collectors.toSet());
+        retired.forEach(worker -> names.add(worker.name()));
         int number = 1;
-        while (taken.contains(nameOf(number))) {
+        while (names.contains(nameOf(number))) {
             number++;
         }
         return nameOf(number);
     }
 
-    private Map<TaskId, Worker> evenOut(Worker added) {
+    private Map<TaskId, Worker> balance(Worker added) {
         Map<TaskId, Worker> moves = new TreeMap<>();
         while (true) {
             Worker busiest = busiest(workers, moves);
@@ -323,10 +324,10 @@ final class WorkerPool implements TaskHolder {
         retired = Stream.concat(retired.stream().filter(worker -> !worker.hasEnded()), Stream.of(removed))
                 .toList();
         workers = rest;
-        wantedWorkers = rest.size();
+        targetWorkers = rest.size();
         move(moves);
         removed.requestRetirement();
-        LOG.info("worker {} was removed and gives away tasks={}", removed.name(), moves.keySet());
+        LOG.info("worker {} was removed and hands over tasks={}", removed.name(), moves.keySet());
         return Optional.of(removed);
     }
 
@@ -337,11 +338,11 @@ final class WorkerPool implements TaskHolder {
         supervisor.rebalanceUntilReady(
                 moves.keySet().stream().map(TaskId::toString).collect(Collectors.toUnmodifiableSet()));
         moves.forEach((task, target) -> {
-            Worker home = homes.put(task, target);
-            if (home == null) {
+            Worker owner = owners.put(task, target);
+            if (owner == null) {
                 throw new IllegalStateException("task " + task + " has no worker");
             }
-            home.give(task, target::take);
+            owner.revoke(task, target::assign);
         });
     }
 
@@ -363,9 +364,9 @@ final class WorkerPool implements TaskHolder {
 
     /** Returns a worker's tasks after the moves, in descending order, excluding revoked tasks. */
     private List<TaskId> tasksOf(Worker worker, Map<TaskId, Worker> moves) {
-        return homes.keySet().stream()
+        return owners.keySet().stream()
                 .filter(task -> !leaving.contains(task))
-                .filter(task -> moves.getOrDefault(task, homes.get(task)) == worker)
+                .filter(task -> moves.getOrDefault(task, owners.get(task)) == worker)
                 .sorted(Comparator.reverseOrder())
                 .toList();
     }
@@ -375,7 +376,7 @@ final class WorkerPool implements TaskHolder {
         return workers.stream()
                 .map(worker -> new WorkerTasks(
                         worker.name(),
-                        tasksOf(worker, Map.of()).stream().map(this::taken).toList()))
+                        tasksOf(worker, Map.of()).stream().map(this::spec).toList()))
                 .toList();
     }
 

@@ -249,7 +249,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     }
 
     private StreamsException failure(String store, Throwable error) {
-        String where = error instanceof RecordFault fault ? fault.where() : context.whereabouts();
+        String where = error instanceof RecordFault fault ? fault.where() : context.location();
         Throwable cause = error instanceof RecordFault && error.getCause() != null ? error.getCause() : error;
         String what = error instanceof RecordFault ? error.getMessage() : error.toString();
         return new StreamsException(

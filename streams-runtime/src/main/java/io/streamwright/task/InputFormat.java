@@ -21,7 +21,7 @@ record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault)
         String setting = "default." + part + ".serde";
         return "cannot deserialize the " + part + " (" + bytes + " bytes) with "
                 + deserializer.getClass().getName()
-                + (isDefault ? ", the default of " + setting : ", which the program gave")
+                + (isDefault ? ", the default of " + setting : ", which the topology specifies")
                 + "; give the source the serde the topic was written with, by Consumed.with"
                 + (isDefault ? " or the " + setting + " setting" : "");
     }

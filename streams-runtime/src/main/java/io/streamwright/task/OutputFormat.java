@@ -25,7 +25,7 @@ record OutputFormat(
         String setting = "default." + part + ".serde";
         return "cannot serialize the " + part + " of type " + data.getClass().getName() + " for topic " + topic
                 + " with " + serializer.getClass().getName()
-                + (isDefault ? ", the default of " + setting : ", which the program gave")
+                + (isDefault ? ", the default of " + setting : ", which the topology specifies")
                 + "; give a serde for that type " + remedy
                 + (isDefault ? ", or set " + setting : "");
     }

@@ -18,28 +18,29 @@ import org.jspecify.annotations.Nullable;
  * <p>Owner: the task.
  */
 final class ProcessorStep extends GraphNode {
-    private final ProcessorNode plan;
+    private final ProcessorNode definition;
     private final NodeContext context;
     private final RecordFaults faults;
     private @Nullable Running running;
 
-    ProcessorStep(ProcessorNode plan, TaskContext task, RecordFaults faults, Map<String, GraphNode> earlierNodes) {
-        super(plan.name(), task.clocks().node(plan.name()));
-        this.plan = plan;
+    ProcessorStep(
+            ProcessorNode definition, TaskContext task, RecordFaults faults, Map<String, GraphNode> earlierNodes) {
+        super(definition.name(), task.clocks().node(definition.name()));
+        this.definition = definition;
         this.faults = faults;
-        this.context = new NodeContext(task, this, faults, plan.stores(), earlierNodes);
+        this.context = new NodeContext(task, this, faults, definition.stores(), earlierNodes);
     }
 
     @Override
     void init() {
         context.bindToThread();
         context.task().cursor().moveTo(this);
-        Running made = plan.work() instanceof ProcessorNode.FixedKey fixed
+        Running created = definition.work() instanceof ProcessorNode.FixedKey fixed
                 ? new FixedKeyRun(this.<FixedKeyProcessor<?, ?, ?>>newInstance(fixed.supplier()))
-                : new FreeKeyRun(
-                        this.<Processor<?, ?, ?, ?>>newInstance(((ProcessorNode.FreeKey) plan.work()).supplier()));
-        running = made;
-        made.init(context);
+                : new FreeKeyRun(this.<Processor<?, ?, ?, ?>>newInstance(
+                        ((ProcessorNode.FreeKey) definition.work()).supplier()));
+        running = created;
+        created.init(context);
         context.task().cursor().moveTo(null);
     }
 

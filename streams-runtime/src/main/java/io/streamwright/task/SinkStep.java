@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SinkStep extends GraphNode {
     /** Returned by {@link #serialize} if the exception handler drops the record. */
-    private static final byte[] LEFT_OUT = new byte[0];
+    private static final byte[] DROPPED = new byte[0];
 
     private static final int MAX_KEY_LENGTH_IN_MESSAGES = 200;
 
@@ -82,17 +82,17 @@ final class SinkStep extends GraphNode {
             return;
         }
         byte[] key = serialize(keys, topic, record);
-        if (key == LEFT_OUT) {
+        if (key == DROPPED) {
             return;
         }
         byte[] value = serialize(values, topic, record);
-        if (value == LEFT_OUT) {
+        if (value == DROPPED) {
             return;
         }
         if (partitioner == null) {
             send(topic, null, key, value, record);
         } else {
-            sendAsChosen(partitioner, topic, key, value, record);
+            sendPartitioned(partitioner, topic, key, value, record);
         }
     }
 
@@ -110,7 +110,7 @@ final class SinkStep extends GraphNode {
         }
     }
 
-    private void sendAsChosen(
+    private void sendPartitioned(
             StreamPartitioner<@Nullable Object, @Nullable Object> chooser,
             String topic,
             byte @Nullable [] key,
@@ -195,7 +195,7 @@ final class SinkStep extends GraphNode {
                     format.mismatch(data, topic),
                     e,
                     format.origin());
-            return LEFT_OUT;
+            return DROPPED;
         }
     }
 
@@ -246,7 +246,7 @@ final class SinkStep extends GraphNode {
         boolean shouldRetry(KafkaException refusal, int attempt) {
             // ProducerRecord rejects a negative partition, which may be the reason for the refusal.
             Integer shown = partition == null || partition < 0 ? null : partition;
-            return faults.isTriedAgain(
+            return faults.shouldRetry(
                     task.faultContext(SinkStep.this, inputTimestamp, inputPartition, input),
                     new ProducerRecord<>(topic, shown, timestamp, key, value, List.of(headers)),
                     "a record for topic " + topic + " with key " + shortened(keyForMessages) + " is refused",

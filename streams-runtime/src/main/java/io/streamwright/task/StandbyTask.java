@@ -42,9 +42,9 @@ public final class StandbyTask implements AutoCloseable {
                         0)));
         this.replicas = TaskReplica.allOf(context.stores());
         try {
-            definition.restoredThrough().forEach((store, keeper) -> {
+            definition.restoredThrough().forEach((store, processor) -> {
                 StoreFeed feed = new StoreFeed(
-                        definition.subTopology().keeping(keeper),
+                        definition.subTopology().keeping(processor),
                         context,
                         settings.handlers(),
                         settings.defaultExtractor());

@@ -309,7 +309,7 @@ public final class Task {
         // It can strike inside a store, which a rewind would not repair. The worker ends with it.
         Throwables.throwIfInstanceOf(error, OutOfMemoryError.class);
         LogCallFailedException call = LogCallFailedException.in(error);
-        String where = call == null || call.isByTheProgram() ? context.whereabouts() : "";
+        String where = call == null || call.isFromUserCode() ? context.location() : "";
         if (transaction.isCommitting()) {
             // The error belongs to the next transaction, and must not affect the one that is committing.
             context.heldOutput().discard();
@@ -389,7 +389,7 @@ public final class Task {
         if (!transaction.isReady() || nowMs < transaction.notBeforeMs()) {
             return transaction.step(nowMs);
         }
-        transaction.commitAside(() -> faults.write(pending.failure().deadLetters()), nowMs);
+        transaction.commitOutputOnly(() -> faults.write(pending.failure().deadLetters()), nowMs);
         return true;
     }
 
@@ -456,7 +456,7 @@ public final class Task {
             if (reportedBefore) {
                 LOG.debug("task {} has already reported a failure, and closing it failed too", id, e);
             } else {
-                report(new TaskFailure(id, context.whereabouts(), e));
+                report(new TaskFailure(id, context.location(), e));
             }
         }
     }
@@ -583,8 +583,7 @@ public final class Task {
     private record DeadLetters(TaskFailure failure, long commitsBefore) {
         TaskFailure notWritten(Throwable cause) {
             failure.addSuppressed(new IllegalStateException(
-                    failure.deadLetters().size() + " dead letters of it could not be written: " + cause.getMessage(),
-                    cause));
+                    failure.deadLetters().size() + " dead letters could not be written: " + cause.getMessage(), cause));
             return failure;
         }
     }

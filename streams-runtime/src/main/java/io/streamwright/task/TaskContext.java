@@ -32,7 +32,7 @@ final class TaskContext {
     private final OperatorClocks clocks;
     private final Drops drops;
     private final long maxAheadMs;
-    private final SubTopology program;
+    private final SubTopology subTopology;
     private final HeldOutput heldOutput = new HeldOutput();
     private final TaskTime time = new TaskTime();
     private final Punctuations punctuations = new Punctuations();
@@ -51,12 +51,12 @@ final class TaskContext {
     TaskContext(
             TaskEnvironment environment,
             TimeSettings timeSettings,
-            SubTopology program,
+            SubTopology subTopology,
             TaskDefinition.GlobalStores globals,
             Function<Cursor, TaskStores> openStores) {
         this.environment = environment;
-        this.program = program;
-        this.clocks = new OperatorClocks(program);
+        this.subTopology = subTopology;
+        this.clocks = new OperatorClocks(subTopology);
         this.drops = new Drops(timeSettings.lateRecordsTopic(), environment::monotonicMs);
         this.maxAheadMs = timeSettings.maxAheadMs();
         this.globals = globals;
@@ -151,12 +151,12 @@ final class TaskContext {
     FaultContext faultContext(
             GraphNode node, long timestamp, @Nullable TopicPartition partition, @Nullable LogRecord raw) {
         return new FaultContext(
-                environment.taskId(), node.name(), program.label(node.name()), timestamp, partition, raw);
+                environment.taskId(), node.name(), subTopology.label(node.name()), timestamp, partition, raw);
     }
 
     /** Describes the current record and node for error messages. */
-    String whereabouts() {
-        return cursor.describe(program::label);
+    String location() {
+        return cursor.describe(subTopology::label);
     }
 
     /** Marks the start of the next transaction, given its first offset in each input partition. */

@@ -34,7 +34,7 @@ final class FaultyWriter implements TransactionalWriter {
     /** The faults whose record filter matched a record of the open transaction. */
     private final Set<Fault> byRecord = new HashSet<>();
 
-    private Standing standing = Standing.AS_THE_LOG_SAYS;
+    private Status status = Status.UNAFFECTED;
     /** The injected failure that requires an abort, if any. */
     private @Nullable KafkaException failure;
     /** The latest commit or abort; null once {@link #settle} has handled it. */
@@ -46,9 +46,9 @@ final class FaultyWriter implements TransactionalWriter {
     }
 
     /** The state left by a fault in a commit or abort. */
-    private enum Standing {
+    private enum Status {
         /** No fault has failed a commit or abort. */
-        AS_THE_LOG_SAYS,
+        UNAFFECTED,
         /** A commit did not reach the log. Left by a commit or an abort that succeeds. */
         COMMIT_TRIED,
         /** An abort failed. Left by an abort that succeeds. */
@@ -65,14 +65,14 @@ final class FaultyWriter implements TransactionalWriter {
     @Override
     public void begin() {
         settle();
-        if (failure != null || standing != Standing.AS_THE_LOG_SAYS) {
+        if (failure != null || status != Status.UNAFFECTED) {
             throw WriterCallOrder.alreadyOpen(transactionalId());
         }
         Invocation call = Invocation.ofWriter(LogCall.BEGIN, transactionalId());
         faults.before(call);
         writer.begin();
         byRecord.clear();
-        failingIfStruck(() -> faults.after(call));
+        abortOnFailure(() -> faults.after(call));
     }
 
     /** Applies the outcome of the latest commit or abort. */
@@ -81,14 +81,14 @@ final class FaultyWriter implements TransactionalWriter {
         if (last == null) {
             return;
         }
-        if (!last.shown.isDone()) {
+        if (!last.future.isDone()) {
             throw WriterCallOrder.endInFlight(transactionalId());
         }
         ending = null;
         if (last.replyLost) {
-            standing = last.call == LogCall.COMMIT ? Standing.COMMITTED_UNSEEN : Standing.ABORT_TRIED;
-        } else if (!last.shown.isCompletedExceptionally()) {
-            standing = Standing.AS_THE_LOG_SAYS;
+            status = last.call == LogCall.COMMIT ? Status.COMMITTED_UNSEEN : Status.ABORT_TRIED;
+        } else if (!last.future.isCompletedExceptionally()) {
+            status = Status.UNAFFECTED;
             failure = null;
         }
     }
@@ -105,19 +105,19 @@ final class FaultyWriter implements TransactionalWriter {
             writer.append(partition, timestamp, key, value, headers);
             return;
         }
-        Set<Fault> asking = asking(partition, timestamp, key, value, headers);
-        Invocation call = new Invocation(LogCall.APPEND, transactionalId(), Set.of(partition.topic()), asking);
+        Set<Fault> matching = matching(partition, timestamp, key, value, headers);
+        Invocation call = new Invocation(LogCall.APPEND, transactionalId(), Set.of(partition.topic()), matching);
         try {
             faults.before(call);
         } catch (RecordTooLargeException | UnknownTopicOrPartitionException refused) {
             throw refused; // these leave the transaction unchanged
-        } catch (RuntimeException struck) {
-            failed(struck);
-            throw struck;
+        } catch (RuntimeException injected) {
+            failed(injected);
+            throw injected;
         }
         writer.append(partition, timestamp, key, value, headers);
-        byRecord.addAll(asking);
-        failingIfStruck(() -> faults.after(call));
+        byRecord.addAll(matching);
+        abortOnFailure(() -> faults.after(call));
     }
 
     private void checkWritable() {
@@ -125,12 +125,12 @@ final class FaultyWriter implements TransactionalWriter {
         if (failure != null) {
             throw failure;
         }
-        if (standing != Standing.AS_THE_LOG_SAYS) {
+        if (status != Status.UNAFFECTED) {
             throw WriterCallOrder.writeAfterEnd(transactionalId());
         }
     }
 
-    private Set<Fault> asking(
+    private Set<Fault> matching(
             TopicPartition partition,
             long timestamp,
             byte @Nullable [] key,
@@ -146,28 +146,28 @@ final class FaultyWriter implements TransactionalWriter {
     }
 
     /** Runs a call whose failure requires an abort. */
-    private void failingIfStruck(Runnable call) {
+    private void abortOnFailure(Runnable call) {
         try {
             call.run();
-        } catch (RuntimeException struck) {
-            failed(struck);
-            throw struck;
+        } catch (RuntimeException injected) {
+            failed(injected);
+            throw injected;
         }
     }
 
     /** Records the first reason why the transaction cannot commit, as the embedded log does. */
-    private void failed(RuntimeException struck) {
+    private void failed(RuntimeException injected) {
         if (failure == null) {
-            failure = struck instanceof KafkaException known && !(struck instanceof RetriableException)
+            failure = injected instanceof KafkaException known && !(injected instanceof RetriableException)
                     ? known
-                    : incomplete(struck);
+                    : incomplete(injected);
         }
     }
 
     private TransactionAbortableException incomplete(RuntimeException cause) {
         return new TransactionAbortableException(
                 "a part of the transaction of " + transactionalId() + " was not written: " + cause.getMessage()
-                        + ": abort it, then write it anew",
+                        + ": abort it, then write it again",
                 cause);
     }
 
@@ -179,10 +179,10 @@ final class FaultyWriter implements TransactionalWriter {
                 transactionalId(),
                 Set.copyOf(Invocation.topicsOf(offsets.keySet())),
                 Set.copyOf(byRecord));
-        failingIfStruck(() -> faults.before(call));
+        abortOnFailure(() -> faults.before(call));
         // The log accepts only its own membership objects.
         writer.addOffsets(offsets, membership instanceof FaultyMembership faulty ? faulty.membership() : membership);
-        failingIfStruck(() -> faults.after(call));
+        abortOnFailure(() -> faults.after(call));
     }
 
     @Override
@@ -191,15 +191,15 @@ final class FaultyWriter implements TransactionalWriter {
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
-        if (standing == Standing.COMMITTED_UNSEEN) {
+        if (status == Status.COMMITTED_UNSEEN) {
             return CompletableFuture.failedFuture(fenced());
         }
         Invocation call = ending(LogCall.COMMIT);
         try {
             faults.before(call);
-        } catch (RuntimeException struck) {
-            standing = Standing.COMMIT_TRIED;
-            return CompletableFuture.failedFuture(struck);
+        } catch (RuntimeException injected) {
+            status = Status.COMMIT_TRIED;
+            return CompletableFuture.failedFuture(injected);
         }
         return end(call, writer::commit);
     }
@@ -207,15 +207,15 @@ final class FaultyWriter implements TransactionalWriter {
     @Override
     public CompletableFuture<@Nullable Void> abort() {
         settle();
-        if (standing == Standing.COMMITTED_UNSEEN) {
+        if (status == Status.COMMITTED_UNSEEN) {
             return CompletableFuture.failedFuture(fenced());
         }
         Invocation call = ending(LogCall.ABORT);
         try {
             faults.before(call);
-        } catch (RuntimeException struck) {
-            abortFailed(struck);
-            return CompletableFuture.failedFuture(struck);
+        } catch (RuntimeException injected) {
+            abortFailed(injected);
+            return CompletableFuture.failedFuture(injected);
         }
         return end(call, writer::abort);
     }
@@ -225,42 +225,42 @@ final class FaultyWriter implements TransactionalWriter {
     }
 
     /** After a failed abort, the transaction cannot commit. */
-    private void abortFailed(RuntimeException struck) {
-        standing = Standing.ABORT_TRIED;
-        failed(struck);
+    private void abortFailed(RuntimeException injected) {
+        status = Status.ABORT_TRIED;
+        failed(injected);
     }
 
     private ProducerFencedException fenced() {
         return new ProducerFencedException("the transaction of " + transactionalId()
-                + " was committed, and the answer was lost: open the transactional id anew");
+                + " was committed, and the response was lost: reopen the transactional id");
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> end(
             Invocation call, Supplier<CompletableFuture<T>> request) {
         CompletableFuture<T> reply = request.get();
-        CompletableFuture<T> shown = new CompletableFuture<>();
-        Ending asked = new Ending(call.kind(), shown);
-        ending = asked;
+        CompletableFuture<T> future = new CompletableFuture<>();
+        Ending requested = new Ending(call.kind(), future);
+        ending = requested;
         var unused = reply.whenComplete((result, failed) -> {
             if (failed == null) {
-                reply(call, asked, shown, result);
+                reply(call, requested, future, result);
             } else {
-                shown.completeExceptionally(failed);
+                future.completeExceptionally(failed);
             }
         });
-        return shown;
+        return future;
     }
 
     private <T extends @Nullable Object> void reply(
-            Invocation call, Ending asked, CompletableFuture<T> shown, T result) {
-        var unused = faults.afterReply(call).whenComplete((struck, broken) -> {
+            Invocation call, Ending requested, CompletableFuture<T> future, T result) {
+        var unused = faults.afterReply(call).whenComplete((injected, broken) -> {
             if (broken != null) {
-                shown.completeExceptionally(broken);
-            } else if (struck.isPresent()) {
-                asked.replyLost = true;
-                shown.completeExceptionally(struck.get());
+                future.completeExceptionally(broken);
+            } else if (injected.isPresent()) {
+                requested.replyLost = true;
+                future.completeExceptionally(injected.get());
             } else {
-                shown.complete(result);
+                future.complete(result);
             }
         });
     }
@@ -273,13 +273,13 @@ final class FaultyWriter implements TransactionalWriter {
     /** A requested commit or abort. */
     private static final class Ending {
         private final LogCall call;
-        private final CompletableFuture<?> shown;
+        private final CompletableFuture<?> future;
         // Volatile: set by a thread of the log before the future is completed, read by the owner after that.
         private volatile boolean replyLost;
 
-        Ending(LogCall call, CompletableFuture<?> shown) {
+        Ending(LogCall call, CompletableFuture<?> future) {
             this.call = call;
-            this.shown = shown;
+            this.future = future;
         }
     }
 }

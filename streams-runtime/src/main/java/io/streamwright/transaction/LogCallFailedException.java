@@ -28,12 +28,12 @@ public final class LogCallFailedException extends RuntimeException {
     }
 
     /** Wraps a transaction error thrown by user code; see {@link ErrorClassifier#ownCategory}. */
-    public static LogCallFailedException byTheProgram(RuntimeException failure) {
+    public static LogCallFailedException fromUserCode(RuntimeException failure) {
         return new LogCallFailedException(LogCall.PROCESS, failure);
     }
 
     /** Returns whether user code threw the error during processing. */
-    public boolean isByTheProgram() {
+    public boolean isFromUserCode() {
         return call == LogCall.PROCESS;
     }
 

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param action an action that is valid for the failed call
  * @param notBeforeMs the end of the backoff
- * @param isWaitAsked whether the handler specified the backoff
+ * @param hasExplicitBackoff whether the handler specified the backoff
  * @param failure the exception that stops the task; null unless the action is a shutdown
  */
 record Recovery(
         ErrorCategory category,
         Action action,
         long notBeforeMs,
-        boolean isWaitAsked,
+        boolean hasExplicitBackoff,
         @Nullable TransactionFailedException failure) {
 
     boolean isShutdown() {
@@ -25,12 +25,12 @@ record Recovery(
     }
 
     /** Returns whether a record may have caused the error. No record causes an outage or a rebalance. */
-    boolean mayBeARecord(Throwable error) {
+    boolean mayBeCausedByRecord(Throwable error) {
         return category == ErrorCategory.ABORTABLE && !(error instanceof RebalanceInProgressException);
     }
 
     /** Returns the exception that stops the task. Requires {@link #isShutdown}. */
-    TransactionFailedException failureOfTask() {
+    TransactionFailedException requiredFailure() {
         if (failure == null) {
             throw new IllegalStateException("the task does not stop: " + this);
         }

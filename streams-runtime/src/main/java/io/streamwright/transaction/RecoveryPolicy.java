@@ -45,8 +45,8 @@ final class RecoveryPolicy {
         ErrorCategory category;
         try {
             category = categoryOf(error, call, nowMs);
-        } catch (IllegalStateException wrongAnswer) {
-            return stop(wrongAnswer, error, ErrorCategory.INVALID_CONFIGURATION, 1, nowMs);
+        } catch (IllegalStateException invalidResponse) {
+            return stop(invalidResponse, error, ErrorCategory.INVALID_CONFIGURATION, 1, nowMs);
         }
         int attempt = failuresInARow.merge(category, 1, Integer::sum);
         if (error instanceof StoreInvariantException) {
@@ -56,9 +56,9 @@ final class RecoveryPolicy {
                 new TransactionErrorContext(task, category, call.api(), attempt, offsets, error);
         TransactionErrorResponse response;
         try {
-            response = answer(context);
-        } catch (IllegalStateException wrongAnswer) {
-            return stop(wrongAnswer, error, category, attempt, nowMs);
+            response = callHandler(context);
+        } catch (IllegalStateException invalidResponse) {
+            return stop(invalidResponse, error, category, attempt, nowMs);
         }
         return switch (response.action()) {
             case RETRY ->
@@ -110,10 +110,11 @@ final class RecoveryPolicy {
                     call == LogCall.ABORT ? rules.classifier().whileAborting() : rules.classifier();
             category = classifier.classify(error, call.api());
         } catch (Throwable e) {
-            throw new IllegalStateException("the transaction.error.classifier " + name + " failed itself: " + e, e);
+            throw new IllegalStateException(
+                    "the transaction.error.classifier " + name + " threw an exception: " + e, e);
         }
         if (category == null) {
-            throw new IllegalStateException("the transaction.error.classifier " + name + " answered null");
+            throw new IllegalStateException("the transaction.error.classifier " + name + " returned null");
         }
         return category;
     }
@@ -123,16 +124,16 @@ final class RecoveryPolicy {
      *
      * @throws IllegalStateException if it throws or its response is null or illegal; nothing else escapes
      */
-    private TransactionErrorResponse answer(TransactionErrorContext context) {
+    private TransactionErrorResponse callHandler(TransactionErrorContext context) {
         String name = rules.handler().getClass().getName();
         @Nullable TransactionErrorResponse response;
         try {
             response = rules.handler().handle(context);
         } catch (Throwable e) {
-            throw new IllegalStateException("the transaction.error.handler " + name + " failed itself: " + e, e);
+            throw new IllegalStateException("the transaction.error.handler " + name + " threw an exception: " + e, e);
         }
         if (response == null || !response.isLegalFor(context.category())) {
-            throw new IllegalStateException("the transaction.error.handler " + name + " answered " + response
+            throw new IllegalStateException("the transaction.error.handler " + name + " returned " + response
                     + " to an error of category " + context.category() + "; legal are "
                     + Action.legalFor(context.category()));
         }
@@ -151,9 +152,9 @@ final class RecoveryPolicy {
 
     /** Stops the task because the classifier or handler gave no valid response. */
     private Recovery stop(
-            IllegalStateException wrongAnswer, Throwable error, ErrorCategory category, int attempt, long nowMs) {
-        error.addSuppressed(wrongAnswer);
-        return stop(Action.SHUTDOWN_CLIENT, error, category, attempt, "; " + wrongAnswer.getMessage(), nowMs);
+            IllegalStateException invalidResponse, Throwable error, ErrorCategory category, int attempt, long nowMs) {
+        error.addSuppressed(invalidResponse);
+        return stop(Action.SHUTDOWN_CLIENT, error, category, attempt, "; " + invalidResponse.getMessage(), nowMs);
     }
 
     private Recovery stop(

@@ -55,10 +55,10 @@ final class Remedy {
         REMEDIES.put(
                 InvalidRecordException.class,
                 "correct the record or the topic's settings; the production.exception.handler can drop such output");
-        REMEDIES.put(InvalidTopicException.class, "correct the topic's name in the program");
+        REMEDIES.put(InvalidTopicException.class, "correct the topic's name in the topology");
         REMEDIES.put(
                 UnknownTopicOrPartitionException.class,
-                "create the topic; only internal topics are made by the application itself");
+                "create the topic; only internal topics are created automatically");
         REMEDIES.put(PolicyViolationException.class, "change what the log's policy refuses, or the policy");
         REMEDIES.put(UnsupportedVersionException.class, "upgrade the brokers, or use an older client");
     }

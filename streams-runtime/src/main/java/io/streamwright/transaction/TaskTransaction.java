@@ -75,7 +75,7 @@ public final class TaskTransaction {
     /** The end of the backoff after the last error. */
     private long notBeforeMs = AT_ONCE;
 
-    /** Input offsets of the sealed transaction, until its outcome is known. Null during {@link #commitAside}. */
+    /** Input offsets of the sealed transaction, until its outcome is known. Null during {@link #commitOutputOnly}. */
     private @Nullable Map<TopicPartition, OffsetAndMetadata> undecided;
 
     private @Nullable RestoreProcess restore;
@@ -156,7 +156,7 @@ public final class TaskTransaction {
     public long nextStepMs() {
         return switch (state) {
             case REINITIALIZING, RESTORING, COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs;
-            case COMMITTING, ABORTING -> calledAtMs + resources.errors().answerTimeoutMs();
+            case COMMITTING, ABORTING -> calledAtMs + resources.errors().requestTimeoutMs();
             case OPENING, REWINDING, IDLE, OPEN, CLOSED -> NEVER;
         };
     }
@@ -282,7 +282,7 @@ public final class TaskTransaction {
      * @param writes calls {@link #append}
      * @throws LogCallFailedException if the log refused a write: call {@link #failed}
      */
-    public void commitAside(Runnable writes, long nowMs) {
+    public void commitOutputOnly(Runnable writes, long nowMs) {
         open(nowMs);
         writes.run();
         workSinceMs = NEVER;
@@ -390,8 +390,8 @@ public final class TaskTransaction {
     private void responseTimedOut(LogCall call, long nowMs) {
         writer.forgetCall();
         recover(
-                new TimeoutException("no answer within request.timeout.ms="
-                        + resources.errors().answerTimeoutMs()),
+                new TimeoutException("no response within request.timeout.ms="
+                        + resources.errors().requestTimeoutMs()),
                 call,
                 nowMs);
         if (state == COMMIT_BACKOFF || state == ABORT_BACKOFF) {
@@ -439,7 +439,7 @@ public final class TaskTransaction {
                 } else if (state != IDLE) {
                     replaceProducer(decided.notBeforeMs());
                 }
-                throw decided.failureOfTask();
+                throw decided.requiredFailure();
             }
         }
     }
@@ -452,10 +452,11 @@ public final class TaskTransaction {
 
     /** Shrinks the next attempt after a timeout, or searches for a poison record. A timeout never blames a record. */
     private void narrow(Throwable error, boolean timedOut, Recovery decided, long nowMs) {
-        boolean narrowed = timedOut ? participant.shrink() : decided.mayBeARecord(error) && participant.narrow(error);
+        boolean narrowed =
+                timedOut ? participant.shrink() : decided.mayBeCausedByRecord(error) && participant.narrow(error);
         if (narrowed) {
             recovery.narrowed();
-            notBeforeMs = decided.isWaitAsked() ? decided.notBeforeMs() : nowMs;
+            notBeforeMs = decided.hasExplicitBackoff() ? decided.notBeforeMs() : nowMs;
         }
     }
 
@@ -466,7 +467,7 @@ public final class TaskTransaction {
     }
 
     private void replaceProducer(long atMs) {
-        writer.giveUp();
+        writer.abandon();
         moveTo(REINITIALIZING);
         notBeforeMs = atMs;
     }
@@ -514,10 +515,10 @@ public final class TaskTransaction {
         Recovery decided = decide(error, call, nowMs);
         notBeforeMs = decided.notBeforeMs();
         if (decided.action() == Action.REINITIALIZE) {
-            writer.giveUp();
+            writer.abandon();
         }
         if (decided.isShutdown()) {
-            throw decided.failureOfTask();
+            throw decided.requiredFailure();
         }
         // One failure is normal: the group may first have to confirm this member.
         failedOpenings++;
@@ -577,7 +578,7 @@ public final class TaskTransaction {
     /** Releases the transactional id. Uncommitted work is dropped here, and on the log by the id's next owner. */
     public void close() {
         moveTo(CLOSED);
-        LastSteps.take(List.of(this::closeRestore, writer::giveUp, stores::rollback));
+        LastSteps.take(List.of(this::closeRestore, writer::abandon, stores::rollback));
     }
 
     private static Throwable causeOf(@Nullable Throwable error) {

@@ -69,12 +69,12 @@ final class TransactionWriter {
             writer = opened;
             noted = false;
         }
-        CompletableFuture<TransactionEvent> answer = opened.thenApplyAsync(any -> committedOffsets(inputs), calls)
+        CompletableFuture<TransactionEvent> future = opened.thenApplyAsync(any -> committedOffsets(inputs), calls)
                 .handle((offsets, error) -> response(call, callback, offsets, error));
-        if (answer.isDone()) {
-            return Optional.of(answer.join());
+        if (future.isDone()) {
+            return Optional.of(future.join());
         }
-        var unused = answer.thenAccept(events);
+        var unused = future.thenAccept(events);
         return Optional.empty();
     }
 
@@ -133,29 +133,29 @@ final class TransactionWriter {
     /** Starts a commit. Even a synchronous failure goes to the callback. */
     void commit(Callback<CommitResult> callback) {
         long call = ++lastCall;
-        CompletableFuture<CommitResult> answer;
+        CompletableFuture<CommitResult> future;
         try {
-            answer = current().commit();
+            future = current().commit();
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            future = CompletableFuture.failedFuture(e);
         }
-        var unused = answer.whenComplete((result, error) -> events.accept(response(call, callback, result, error)));
+        var unused = future.whenComplete((result, error) -> events.accept(response(call, callback, result, error)));
     }
 
     /** Starts an abort. Even a synchronous failure goes to the callback. */
     void abort(Callback<Void> callback) {
         long call = ++lastCall;
-        CompletableFuture<@Nullable Void> answer;
+        CompletableFuture<@Nullable Void> future;
         try {
-            answer = current().abort();
+            future = current().abort();
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            future = CompletableFuture.failedFuture(e);
         }
-        var unused = answer.whenComplete((nothing, error) -> events.accept(response(call, callback, null, error)));
+        var unused = future.whenComplete((nothing, error) -> events.accept(response(call, callback, null, error)));
     }
 
     /** Discards the producer without waiting. If it is still opening, it is closed afterwards. */
-    void giveUp() {
+    void abandon() {
         forgetCall();
         CompletableFuture<TransactionalWriter> old = writer;
         writer = null;

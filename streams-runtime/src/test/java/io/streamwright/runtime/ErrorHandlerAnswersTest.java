@@ -77,8 +77,8 @@ class ErrorHandlerAnswersTest {
 
     /** What no handler may do; the error has a category that a retry is illegal for. */
     private enum Nonsense {
-        NOTHING("answered null"),
-        ILLEGAL("answered RETRY"),
+        NOTHING("returned null"),
+        ILLEGAL("returned RETRY"),
         FAILS("not made yet"),
         FAILS_BADLY("too deep");
 
@@ -287,7 +287,7 @@ class ErrorHandlerAnswersTest {
         assertThat(failures.get(0).getSuppressed())
                 .singleElement()
                 .satisfies(suppressed -> assertThat(suppressed)
-                        .hasMessageContaining("1 dead letters of it could not be written")
+                        .hasMessageContaining("1 dead letters could not be written")
                         .hasMessageContaining("the application closes before the time of the next attempt"));
         assertThat(harness.read("dead")).isEmpty();
     }

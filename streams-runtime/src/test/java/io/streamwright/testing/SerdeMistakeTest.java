@@ -52,7 +52,7 @@ final class SerdeMistakeTest {
         assertThat(firstLine(defaults()))
                 .contains("(KStream.to " + HERE)
                 .contains("cannot serialize the value of type java.lang.String for topic out with")
-                .contains("LongSerializer, which the program gave")
+                .contains("LongSerializer, which the topology specifies")
                 .contains("Produced.with");
     }
 
@@ -96,7 +96,7 @@ final class SerdeMistakeTest {
         assertThat(firstLine(defaults()))
                 .contains("(StreamsBuilder.table " + HERE)
                 .contains("cannot deserialize the value (5 bytes) with " + LongDeserializer.class.getName()
-                        + ", which the program gave");
+                        + ", which the topology specifies");
     }
 
     @Test

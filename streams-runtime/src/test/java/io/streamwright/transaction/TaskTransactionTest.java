@@ -119,7 +119,7 @@ class TaskTransactionTest extends TransactionFixture {
     @Test
     void writesAside_commitNoOffsetsAndAskNobodyForMore() {
         start();
-        transaction.commitAside(this::append, 1);
+        transaction.commitOutputOnly(this::append, 1);
         log.commit.complete(CommitResult.NOTHING_WRITTEN);
         deliver();
 

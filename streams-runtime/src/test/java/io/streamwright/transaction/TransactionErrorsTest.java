@@ -207,7 +207,7 @@ class TransactionErrorsTest extends TransactionFixture {
 
         assertThatThrownBy(() -> fail(new TransactionAbortableException("full")))
                 .isInstanceOf(TransactionFailedException.class)
-                .hasMessageContainingAll("full", "transaction.error.handler", "failed itself", "no idea");
+                .hasMessageContainingAll("full", "transaction.error.handler", "threw an exception", "no idea");
         assertThat(log.calls).endsWith("abort");
     }
 

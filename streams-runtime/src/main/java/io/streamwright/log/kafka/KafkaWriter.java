@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KafkaWriter implements TransactionalWriter {
     private final Producer<byte[], byte[]> producer;
-    private final AclFailures rights;
+    private final AclFailures acls;
     private final Duration transactionTimeout;
     private final WriterOptions.Completion completion;
     private final RecordLimits limits;
@@ -70,7 +70,7 @@ final class KafkaWriter implements TransactionalWriter {
      */
     KafkaWriter(
             Producer<byte[], byte[]> producer,
-            AclFailures rights,
+            AclFailures acls,
             WriterOptions options,
             RecordLimits limits,
             SendWindow window,
@@ -79,7 +79,7 @@ final class KafkaWriter implements TransactionalWriter {
             TransactionEnds ends,
             Clock clock) {
         this.producer = producer;
-        this.rights = rights;
+        this.acls = acls;
         this.transactionalId = options.transactionalId();
         this.transactionTimeout = options.transactionTimeout();
         this.completion = options.completion();
@@ -168,7 +168,7 @@ final class KafkaWriter implements TransactionalWriter {
         }
         RuntimeException reason =
                 KafkaFailures.ofRecords("a batch of " + transactionalId + " for partition " + partition, failure);
-        open.fail(refusedId(rights.explainTopic(reason, AclOperation.WRITE, Set.of(partition.topic()))));
+        open.fail(refusedId(acls.explainTopic(reason, AclOperation.WRITE, Set.of(partition.topic()))));
     }
 
     /**
@@ -183,7 +183,7 @@ final class KafkaWriter implements TransactionalWriter {
     }
 
     private RuntimeException refusedId(RuntimeException failure) {
-        return rights.explainTransactionalId(failure, transactionalId);
+        return acls.explainTransactionalId(failure, transactionalId);
     }
 
     private void start(OpenTransaction open) {
@@ -224,7 +224,7 @@ final class KafkaWriter implements TransactionalWriter {
         if (!order.isEndRequested() && open.isOlderThan(transactionTimeout.toNanos(), clock.nanoTime())) {
             open.fail(new TransactionAbortableException("transaction of " + transactionalId
                     + " was open for longer than its timeout of " + transactionTimeout.toMillis()
-                    + " ms, after which the broker aborts it: abort it here too, then write it anew; commit more often or"
+                    + " ms, after which the broker aborts it: abort it here too, then write it again; commit more often or"
                     + " raise the transaction timeout if that happens again"));
         }
     }
@@ -254,7 +254,7 @@ final class KafkaWriter implements TransactionalWriter {
                 try {
                     producer.sendOffsetsToTransaction(offsets, member);
                     return;
-                } catch (TimeoutException noAnswerYet) {
+                } catch (TimeoutException noResponseYet) {
                     // After a timeout the producer requires the same call again. The transaction timeout bounds the
                     // loop.
                     failIfTooOld(open);
@@ -276,8 +276,7 @@ final class KafkaWriter implements TransactionalWriter {
         }
         Set<String> topics =
                 offsets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
-        return refusedId(
-                rights.explainGroup(rights.explainTopic(failure, AclOperation.READ, topics), member.groupId()));
+        return refusedId(acls.explainGroup(acls.explainTopic(failure, AclOperation.READ, topics), member.groupId()));
     }
 
     @Override
@@ -299,9 +298,9 @@ final class KafkaWriter implements TransactionalWriter {
         throwFailureOf(open);
         try {
             producer.commitTransaction();
-        } catch (TimeoutException | InterruptException noAnswer) {
+        } catch (TimeoutException | InterruptException noResponse) {
             open.markOutcomeUnknown();
-            throw noAnswer;
+            throw noResponse;
         } catch (RuntimeException failure) {
             throwFailureOf(open); // a send failure is more informative
             throw refusedId(KafkaFailures.of(failure));
@@ -325,7 +324,7 @@ final class KafkaWriter implements TransactionalWriter {
         }
         if (open.outcomeIsUnknown()) {
             return CompletableFuture.failedFuture(new ProducerFencedException("whether the transaction of "
-                    + transactionalId + " is committed is not known: open the id anew, which decides it"));
+                    + transactionalId + " is committed is not known: reopen the transactional id, which decides it"));
         }
         return end(open, false, this::abortWithProducer);
     }

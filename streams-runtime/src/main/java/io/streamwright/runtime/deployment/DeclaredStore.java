@@ -32,11 +32,11 @@ record DeclaredStore(
         StoreSpec<?> spec, StoreContent content, String topic, Map<String, Integer> inputs, Set<String> sources) {
 
     /** Returns the stores of tasks whose content outlasts a restart, by name. Global stores depend only on their topics. */
-    static SortedMap<String, DeclaredStore> allOf(Blueprint topology, TaskLayout plan, String applicationId) {
+    static SortedMap<String, DeclaredStore> allOf(Blueprint topology, TaskLayout layout, String applicationId) {
         SortedMap<String, DeclaredStore> stores = new TreeMap<>();
         for (SubTopology part : topology.subTopologies()) {
-            Map<String, Integer> inputs = plan.inputPartitions(other -> other.id() == part.id());
-            Set<String> sources = sourcesOf(inputs.keySet(), plan, applicationId);
+            Map<String, Integer> inputs = layout.inputPartitions(other -> other.id() == part.id());
+            Set<String> sources = sourcesOf(inputs.keySet(), layout, applicationId);
             for (String name : part.stores()) {
                 StoreNode node = Objects.requireNonNull(topology.stores().get(name));
                 String topic = node.changelog()
@@ -53,14 +53,14 @@ record DeclaredStore(
         return stores;
     }
 
-    private static Set<String> sourcesOf(Set<String> inputs, TaskLayout plan, String applicationId) {
+    private static Set<String> sourcesOf(Set<String> inputs, TaskLayout layout, String applicationId) {
         Set<String> reached = new HashSet<>(inputs);
         boolean hasGrown = true;
         while (hasGrown) {
-            hasGrown = reached.addAll(plan.inputPartitions(part -> repartitionsTo(part, reached, applicationId))
+            hasGrown = reached.addAll(layout.inputPartitions(part -> repartitionsTo(part, reached, applicationId))
                     .keySet());
         }
-        plan.internalTopics().forEach(topic -> reached.remove(topic.name()));
+        layout.internalTopics().forEach(topic -> reached.remove(topic.name()));
         return reached;
     }
 

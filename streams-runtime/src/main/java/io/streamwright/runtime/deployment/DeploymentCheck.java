@@ -45,7 +45,7 @@ public final class DeploymentCheck {
 
     private final String applicationId;
     private final StreamsConfig config;
-    private final TaskLayout plan;
+    private final TaskLayout layout;
     private final SortedMap<String, DeclaredStore> stores;
     private final Set<String> acceptedChanges;
     private final LogTopics topics;
@@ -53,14 +53,14 @@ public final class DeploymentCheck {
     private final MergedInputsCheck mergedInputs;
     private boolean needsRecording;
 
-    public DeploymentCheck(Blueprint topology, TaskLayout plan, StreamsConfig config, LogClient log, Clock clock) {
+    public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, LogClient log, Clock clock) {
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
-        this.plan = plan;
-        this.stores = DeclaredStore.allOf(topology, plan, applicationId);
+        this.layout = layout;
+        this.stores = DeclaredStore.allOf(topology, layout, applicationId);
         this.acceptedChanges = Set.copyOf(config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG));
         this.topics = log.topics();
         this.deploymentTopic = new DeploymentTopic(log, applicationId, clock);
-        this.mergedInputs = new MergedInputsCheck(topology, plan, topics, applicationId);
+        this.mergedInputs = new MergedInputsCheck(topology, layout, topics, applicationId);
         this.config = config;
     }
 
@@ -122,7 +122,7 @@ public final class DeploymentCheck {
         Set<String> existing = topics.names();
         Map<String, StoreRecord> after = describeStores(existing);
         var report = new DeploymentReport(applicationId);
-        var compatibility = new StoreCompatibility(topics, applicationId, existing, plan);
+        var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);
         stores.forEach((name, store) -> {
             StoreRecord old = before.get(name);
             StoreRecord now = Objects.requireNonNull(after.get(name));
@@ -181,9 +181,9 @@ public final class DeploymentCheck {
                 unused.removeIf(topic -> topic.startsWith(otherApplication + "-"));
             }
         }
-        unused.removeAll(plan.inputPartitions(any -> true).keySet());
-        plan.globalInputs().keySet().forEach(input -> unused.remove(input.topic()));
-        for (TopicSpec topic : plan.internalTopics()) {
+        unused.removeAll(layout.inputPartitions(any -> true).keySet());
+        layout.globalInputs().keySet().forEach(input -> unused.remove(input.topic()));
+        for (TopicSpec topic : layout.internalTopics()) {
             unused.remove(topic.name());
             report.used("topic " + topic.name(), existing.contains(topic.name()));
         }

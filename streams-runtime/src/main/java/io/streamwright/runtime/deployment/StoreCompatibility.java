@@ -23,11 +23,11 @@ final class StoreCompatibility {
     private final Set<String> existingTopics;
     private final Map<String, Integer> inputs;
 
-    StoreCompatibility(LogTopics topics, String applicationId, Set<String> existingTopics, TaskLayout plan) {
+    StoreCompatibility(LogTopics topics, String applicationId, Set<String> existingTopics, TaskLayout layout) {
         this.topics = topics;
         this.applicationId = applicationId;
         this.existingTopics = existingTopics;
-        this.inputs = plan.inputPartitions(any -> true);
+        this.inputs = layout.inputPartitions(any -> true);
     }
 
     /**

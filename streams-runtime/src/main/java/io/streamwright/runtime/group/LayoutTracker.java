@@ -41,31 +41,31 @@ public final class LayoutTracker {
 
     private final Subscription subscription;
     private final LogTopics topics;
-    private final Function<TopicCatalog, TaskLayout> planner;
-    private final Consumer<List<TaskSpec>> onPlan;
+    private final Function<TopicCatalog, TaskLayout> resolver;
+    private final Consumer<List<TaskSpec>> onChange;
     private final Set<String> reportedTopics = ConcurrentHashMap.newKeySet();
     // Volatile: replaced by the rebalancing thread, read by any.
     private volatile Snapshot snapshot;
 
     /**
-     * Plans with the topics that exist now.
+     * Resolves the layout from the topics that exist now.
      *
-     * @param planner throws a {@link StreamsException} if the topics do not fit the topology
-     * @param onPlan takes the tasks of each plan, including the first
+     * @param resolver throws a {@link StreamsException} if the topics do not fit the topology
+     * @param onChange takes the tasks of each layout, including the first
      */
     public LayoutTracker(
             Subscription subscription,
             LogTopics topics,
-            Function<TopicCatalog, TaskLayout> planner,
-            Consumer<List<TaskSpec>> onPlan) {
+            Function<TopicCatalog, TaskLayout> resolver,
+            Consumer<List<TaskSpec>> onChange) {
         this.subscription = subscription;
         this.topics = topics;
-        this.planner = planner;
-        this.onPlan = onPlan;
+        this.resolver = resolver;
+        this.onChange = onChange;
         Set<String> matching = subscription.matching(topics);
-        Layout layout = new Layout(matching, topics.partitionCounts(subscription.topicsWith(matching)));
-        this.snapshot = new Snapshot(layout, planner.apply(layout));
-        onPlan.accept(current().tasks());
+        Metadata metadata = new Metadata(matching, topics.partitionCounts(subscription.topicsWith(matching)));
+        this.snapshot = new Snapshot(metadata, resolver.apply(metadata));
+        onChange.accept(current().tasks());
     }
 
     public List<Pattern> patterns() {
@@ -73,7 +73,7 @@ public final class LayoutTracker {
     }
 
     public TaskLayout current() {
-        return snapshot.plan();
+        return snapshot.layout();
     }
 
     public Map<TaskId, TaskSpec> tasks() {
@@ -84,66 +84,66 @@ public final class LayoutTracker {
         return Objects.requireNonNull(tasks().get(id), () -> "the topology has no task " + id);
     }
 
-    /** Returns the topics that the plan reads through patterns. */
+    /** Returns the topics that the layout reads through patterns. */
     public Set<String> matched() {
-        return snapshot.layout().names();
+        return snapshot.metadata().names();
     }
 
-    /** Returns whether a rebalance would change the plan, or find that the application has to stop. */
+    /** Returns whether a rebalance would change the layout, or find that the application has to stop. */
     public boolean isOutdated() {
-        return propose().map(proposed -> !proposed.plan().equals(current())).orElse(true);
+        return propose().map(proposed -> !proposed.layout().equals(current())).orElse(true);
     }
 
-    /** Updates the plan before this instance assigns tasks as the leader. */
+    /** Updates the layout before this instance assigns tasks as the leader. */
     public void refresh() {
         propose().ifPresent(this::adopt);
     }
 
     /**
-     * Updates the plan for an assignment.
+     * Updates the layout for an assignment.
      *
      * @return false if the assignment has topics or tasks that this instance cannot see; brokers learn of changes one by one
      * @throws StreamsException if partitions have changed in a way that the application cannot follow
      */
     public boolean follow(MemberAssignment assignment) {
-        Layout layout = lookUp(() -> assignment.matching().isEmpty() ? matched() : assignment.matching());
-        if (!layout.names().containsAll(assignment.matching())
-                || !layout.partitions().keySet().containsAll(layout.names())) {
+        Metadata metadata = lookUp(() -> assignment.matching().isEmpty() ? matched() : assignment.matching());
+        if (!metadata.names().containsAll(assignment.matching())
+                || !metadata.partitions().keySet().containsAll(metadata.names())) {
             return false;
         }
-        adopt(plan(layout));
+        adopt(resolve(metadata));
         return tasks().keySet().containsAll(Sets.union(assignment.active(), assignment.standby()));
     }
 
-    /** Returns the best plan for the log as it is now; empty if the topics that are already read no longer fit. */
+    /** Returns the best layout for the log as it is now; empty if the topics that are already read no longer fit. */
     private Optional<Snapshot> propose() {
-        Layout found = lookUp(() -> subscription.matching(topics));
-        return tryPlan(found)
-                .or(() -> tryPlan(found.matching(matched())).map(known -> withFittingTopics(known, found)));
+        Metadata found = lookUp(() -> subscription.matching(topics));
+        return tryResolve(found)
+                .or(() -> tryResolve(found.matching(matched())).map(known -> withFittingTopics(known, found)));
     }
 
-    private Optional<Snapshot> tryPlan(Layout layout) {
+    private Optional<Snapshot> tryResolve(Metadata metadata) {
         try {
-            return Optional.of(plan(layout));
-        } catch (StreamsException unfit) {
+            return Optional.of(resolve(metadata));
+        } catch (StreamsException conflict) {
             // Reported by withFittingTopics if a new topic is the cause, and otherwise by follow.
-            LOG.debug("no plan for partitions={}", layout.partitions(), unfit);
+            LOG.debug("no layout for partitions={}", metadata.partitions(), conflict);
             return Optional.empty();
         }
     }
 
-    private Snapshot withFittingTopics(Snapshot known, Layout found) {
+    private Snapshot withFittingTopics(Snapshot known, Metadata found) {
         Snapshot result = known;
         for (String topic :
-                new TreeSet<>(Sets.difference(found.names(), known.layout().names()))) {
+                new TreeSet<>(Sets.difference(found.names(), known.metadata().names()))) {
             try {
-                result = plan(found.matching(Sets.union(result.layout().names(), Set.of(topic))));
-            } catch (StreamsException unfit) {
+                result = resolve(found.matching(Sets.union(result.metadata().names(), Set.of(topic))));
+            } catch (StreamsException conflict) {
                 if (reportedTopics.add(topic)) {
                     LOG.error(
                             "topic {} matches a source pattern but is not read, and will prevent the next start: {}",
                             topic,
-                            unfit.getMessage());
+                            conflict.getMessage());
                 }
             }
         }
@@ -151,51 +151,51 @@ public final class LayoutTracker {
     }
 
     /** A deleted topic keeps its last partition count: the readers report it. */
-    private Layout lookUp(Supplier<Set<String>> matching) {
-        Layout known = snapshot.layout();
+    private Metadata lookUp(Supplier<Set<String>> matching) {
+        Metadata known = snapshot.metadata();
         try {
             Set<String> names = matching.get();
             Map<String, Integer> partitions = new HashMap<>(known.partitions());
             partitions.keySet().retainAll(subscription.topicsWith(known.names()));
             partitions.putAll(topics.partitionCounts(subscription.topicsWith(names)));
-            return new Layout(names, partitions);
+            return new Metadata(names, partitions);
         } catch (ApiException failure) {
             LOG.warn("cannot look up the input topics, continuing with the known partitions: {}", failure.toString());
             return known;
         }
     }
 
-    private Snapshot plan(Layout layout) {
+    private Snapshot resolve(Metadata metadata) {
         Snapshot known = snapshot;
-        if (layout.equals(known.layout())) {
+        if (metadata.equals(known.metadata())) {
             return known;
         }
-        PartitionChanges.requireSafe(known.plan(), layout);
-        return new Snapshot(layout, planner.apply(layout));
+        PartitionChanges.requireSafe(known.layout(), metadata);
+        return new Snapshot(metadata, resolver.apply(metadata));
     }
 
     private void adopt(Snapshot next) {
         TaskLayout before = current();
         snapshot = next;
-        if (!next.plan().equals(before)) {
-            onPlan.accept(next.plan().tasks());
+        if (!next.layout().equals(before)) {
+            onChange.accept(next.layout().tasks());
             LOG.info(
                     "input topics changed partitions={} was={}",
-                    next.plan().inputPartitions(any -> true),
+                    next.layout().inputPartitions(any -> true),
                     before.inputPartitions(any -> true));
         }
     }
 
-    private record Snapshot(Layout layout, TaskLayout plan, Map<TaskId, TaskSpec> tasks) {
-        Snapshot(Layout layout, TaskLayout plan) {
-            this(layout, plan, Maps.uniqueIndex(plan.tasks(), TaskSpec::id));
+    private record Snapshot(Metadata metadata, TaskLayout layout, Map<TaskId, TaskSpec> tasks) {
+        Snapshot(Metadata metadata, TaskLayout layout) {
+            this(metadata, layout, Maps.uniqueIndex(layout.tasks(), TaskSpec::id));
         }
     }
 
     /** The log's metadata at one moment; {@code names} has only the topics that patterns may match. */
-    private record Layout(Set<String> names, Map<String, Integer> partitions) implements TopicCatalog {
-        Layout matching(Set<String> topics) {
-            return new Layout(Set.copyOf(topics), partitions);
+    private record Metadata(Set<String> names, Map<String, Integer> partitions) implements TopicCatalog {
+        Metadata matching(Set<String> topics) {
+            return new Metadata(Set.copyOf(topics), partitions);
         }
 
         @Override

@@ -40,15 +40,15 @@ public final class RebalanceParticipant implements GroupParticipant {
     private final GroupLeader leader;
     private final Supervisor supervisor;
     private final Clock clock;
-    private final CountDownLatch stopTold = new CountDownLatch(1);
+    private final CountDownLatch shutdownSent = new CountDownLatch(1);
     private String stop = "";
     /** The generation of the last accepted assignment. A rejected instance must not appear to be running. */
     private int generation = NONE;
 
     private @Nullable TaskHolder holder;
-    private @Nullable MemberAssignment waiting;
+    private @Nullable MemberAssignment pending;
     /** When to request a follow-up rebalance. */
-    private OptionalLong nextRoundNanos = OptionalLong.empty();
+    private OptionalLong nextRebalanceNanos = OptionalLong.empty();
     /** Whether a standby has caught up since the last subscription was sent. */
     private boolean caughtUp;
 
@@ -69,20 +69,20 @@ public final class RebalanceParticipant implements GroupParticipant {
     }
 
     /** Asks all instances to shut down at the next rebalance. */
-    public synchronized void requestStop(String reason) {
+    public synchronized void requestShutdown(String reason) {
         stop = reason;
     }
 
     /** Waits until any shutdown request has been distributed. The wait is bounded, as the group may be unreachable. */
-    public void awaitStopTold(Duration timeout) {
+    public void awaitShutdownSent(Duration timeout) {
         synchronized (this) {
             if (stop.isEmpty()) {
                 return;
             }
         }
-        if (!Uninterruptibles.awaitUninterruptibly(stopTold, timeout)) {
+        if (!Uninterruptibles.awaitUninterruptibly(shutdownSent, timeout)) {
             LOG.warn(
-                    "other instances of application {} could not be told in {} that they are to shut down",
+                    "other instances of application {} did not receive the shutdown request within {}",
                     applicationId,
                     timeout);
         }
@@ -91,10 +91,10 @@ public final class RebalanceParticipant implements GroupParticipant {
     /** Attaches the workers and applies any pending assignment. */
     public synchronized void begin(TaskHolder workers) {
         holder = workers;
-        MemberAssignment part = waiting;
-        waiting = null;
-        if (part != null) {
-            workers.run(part.active(), part.standby());
+        MemberAssignment assignment = pending;
+        pending = null;
+        if (assignment != null) {
+            workers.run(assignment.active(), assignment.standby());
         }
     }
 
@@ -105,16 +105,16 @@ public final class RebalanceParticipant implements GroupParticipant {
 
     @Override
     public synchronized boolean wantsRound() {
-        return nextRoundNanos.isPresent() && (caughtUp || clock.nanoTime() - nextRoundNanos.getAsLong() >= 0);
+        return nextRebalanceNanos.isPresent() && (caughtUp || clock.nanoTime() - nextRebalanceNanos.getAsLong() >= 0);
     }
 
     @Override
     public synchronized byte[] introduce() {
-        nextRoundNanos = OptionalLong.empty();
+        nextRebalanceNanos = OptionalLong.empty();
         caughtUp = false;
         Set<TaskId> held = holder == null ? Set.of() : holder.held();
         Set<TaskId> present = holder == null ? Set.of() : holder.present();
-        Instance current = holder == null ? instance : instance.with(holder.wantedWorkers());
+        Instance current = holder == null ? instance : instance.with(holder.targetWorkers());
         return GroupFormat.write(new MemberState(current, generation, held, local.positions(present), stop));
     }
 
@@ -122,67 +122,72 @@ public final class RebalanceParticipant implements GroupParticipant {
     public Map<String, byte[]> lead(Map<String, byte[]> members) {
         Map<String, MemberState> states = new HashMap<>();
         members.forEach((member, state) -> states.put(member, GroupFormat.readState(state)));
-        Map<String, byte[]> parts = new HashMap<>();
-        leader.lead(states).forEach((member, part) -> {
+        Map<String, byte[]> assignments = new HashMap<>();
+        leader.lead(states).forEach((member, assignment) -> {
             MemberState state = Objects.requireNonNull(states.get(member), () -> "no member " + member);
-            parts.put(member, GroupFormat.write(part, state.instance().program()));
+            assignments.put(
+                    member, GroupFormat.write(assignment, state.instance().program()));
         });
-        return parts;
+        return assignments;
     }
 
     @Override
     public synchronized void assigned(int newGeneration, byte[] bytes) {
-        Optional<MemberAssignment> part = GroupFormat.readPart(bytes, leader.program());
-        if (part.isPresent()) {
-            take(newGeneration, part.get());
+        Optional<MemberAssignment> assignment = GroupFormat.readPart(bytes, leader.program());
+        if (assignment.isPresent()) {
+            apply(newGeneration, assignment.get());
             return;
         }
         LOG.info(
-                "application {} waits for another round: what the group has for it was meant for the program that ran here before",
+                "application {} requests another rebalance: its assignment was computed for the previous topology",
                 applicationId);
-        nextRoundNanos = OptionalLong.of(clock.nanoTime());
+        nextRebalanceNanos = OptionalLong.of(clock.nanoTime());
     }
 
-    private void take(int newGeneration, MemberAssignment part) {
-        if (!part.refusal().isEmpty()) {
+    private void apply(int newGeneration, MemberAssignment assignment) {
+        if (!assignment.refusal().isEmpty()) {
             supervisor.shutDown(new StreamsException(
-                    "this instance cannot join application " + applicationId + ": " + part.refusal()));
+                    "this instance cannot join application " + applicationId + ": " + assignment.refusal()));
             return;
         }
-        if (!part.stop().isEmpty()) {
-            stopTold.countDown();
+        if (!assignment.stop().isEmpty()) {
+            shutdownSent.countDown();
             if (!stop.isEmpty()) {
                 return; // this instance requested the shutdown and is already stopping
             }
-            supervisor.shutDown(new StreamsException(
-                    "an instance of application " + applicationId + " asked all of them to shut down: " + part.stop()));
+            supervisor.shutDown(new StreamsException("an instance of application " + applicationId
+                    + " asked all of them to shut down: " + assignment.stop()));
             return;
         }
-        if (!prepare(part)) {
+        if (!prepare(assignment)) {
             return;
         }
         generation = newGeneration;
-        LOG.info("application {} is to run tasks={} standbys={}", applicationId, part.active(), part.standby());
-        nextRoundNanos = part.nextRound().isZero()
+        LOG.info(
+                "application {} was assigned tasks={} standbys={}",
+                applicationId,
+                assignment.active(),
+                assignment.standby());
+        nextRebalanceNanos = assignment.nextRound().isZero()
                 ? OptionalLong.empty()
-                : OptionalLong.of(clock.nanoTime() + part.nextRound().toNanos());
+                : OptionalLong.of(clock.nanoTime() + assignment.nextRound().toNanos());
         if (holder == null) {
-            waiting = part;
+            pending = assignment;
         } else {
-            holder.run(part.active(), part.standby());
+            holder.run(assignment.active(), assignment.standby());
         }
     }
 
-    private boolean prepare(MemberAssignment part) {
+    private boolean prepare(MemberAssignment assignment) {
         try {
-            if (local.prepare(part)) {
+            if (local.prepare(assignment)) {
                 return true;
             }
             LOG.warn(
                     "application {} cannot see all partitions of tasks={} yet, and requests another rebalance",
                     applicationId,
-                    part.active());
-            nextRoundNanos = OptionalLong.of(clock.nanoTime() + METADATA_BACKOFF.toNanos());
+                    assignment.active());
+            nextRebalanceNanos = OptionalLong.of(clock.nanoTime() + METADATA_BACKOFF.toNanos());
         } catch (StreamsException failure) {
             supervisor.fatal(failure);
         }
@@ -198,16 +203,15 @@ public final class RebalanceParticipant implements GroupParticipant {
     @Override
     public void failed(RuntimeException cause) {
         supervisor.fatal(new StreamsException(
-                "application " + applicationId + " is no member of its group any more: " + cause.getMessage(), cause));
+                "application " + applicationId + " is no longer a member of its group: " + cause.getMessage(), cause));
     }
 
     @Override
     public synchronized void lost() {
-        LOG.warn(
-                "the group of application {} has gone on without this instance: its tasks are given up", applicationId);
+        LOG.warn("this instance has dropped out of the group of application {}, and closes its tasks", applicationId);
         generation = NONE;
-        waiting = null;
-        nextRoundNanos = OptionalLong.empty();
+        pending = null;
+        nextRebalanceNanos = OptionalLong.empty();
         if (holder != null) {
             holder.drop();
         }

@@ -13,7 +13,7 @@ public interface TaskHolder {
     Set<TaskId> present();
 
     /** Returns how many workers the instance runs, given enough tasks. */
-    int wantedWorkers();
+    int targetWorkers();
 
     /**
      * Applies an assignment: opens new tasks, and commits and closes revoked ones.

@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveKeyValueStore<K, S, V> implements ReadOnlyKeyValueStore<K, V> {
     private final StoreHandle handle;
-    private final MappedEntries.Showing<S, V> shown;
+    private final MappedEntries.Showing<S, V> mapper;
 
-    LiveKeyValueStore(StoreHandle handle, MappedEntries.Showing<S, V> shown) {
+    LiveKeyValueStore(StoreHandle handle, MappedEntries.Showing<S, V> mapper) {
         this.handle = handle;
-        this.shown = shown;
+        this.mapper = mapper;
     }
 
     @Override
     public @Nullable V get(K key) {
         Objects.requireNonNull(key, "key cannot be null");
         S stored = this.<@Nullable S>ask(store -> store.get(key));
-        return stored == null ? null : shown.show(stored);
+        return stored == null ? null : mapper.show(stored);
     }
 
     @Override
@@ -60,11 +60,11 @@ final class LiveKeyValueStore<K, S, V> implements ReadOnlyKeyValueStore<K, V> {
         return this.<Long>ask(ReadOnlyKeyValueStore::approximateNumEntries);
     }
 
-    private KeyValueIterator<K, V> show(Function<ReadOnlyKeyValueStore<K, S>, KeyValueIterator<K, S>> question) {
-        return new MappedEntries<>(this.<KeyValueIterator<K, S>>ask(question), shown);
+    private KeyValueIterator<K, V> show(Function<ReadOnlyKeyValueStore<K, S>, KeyValueIterator<K, S>> query) {
+        return new MappedEntries<>(this.<KeyValueIterator<K, S>>ask(query), mapper);
     }
 
-    private <R extends @Nullable Object> R ask(Function<ReadOnlyKeyValueStore<K, S>, R> question) {
-        return handle.ask(question);
+    private <R extends @Nullable Object> R ask(Function<ReadOnlyKeyValueStore<K, S>, R> query) {
+        return handle.ask(query);
     }
 }

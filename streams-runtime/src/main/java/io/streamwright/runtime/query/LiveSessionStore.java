@@ -17,25 +17,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveSessionStore<K, S, V> implements ReadOnlySessionStore<K, V> {
     private final StoreHandle handle;
-    private final MappedEntries.Showing<S, V> shown;
+    private final MappedEntries.Showing<S, V> mapper;
 
-    LiveSessionStore(StoreHandle handle, MappedEntries.Showing<S, V> shown) {
+    LiveSessionStore(StoreHandle handle, MappedEntries.Showing<S, V> mapper) {
         this.handle = handle;
-        this.shown = shown;
+        this.mapper = mapper;
     }
 
     @Override
     public @Nullable V fetchSession(K key, long sessionStartTime, long sessionEndTime) {
         Objects.requireNonNull(key, "key cannot be null");
         S stored = this.<@Nullable S>ask(store -> store.fetchSession(key, sessionStartTime, sessionEndTime));
-        return stored == null ? null : shown.show(stored);
+        return stored == null ? null : mapper.show(stored);
     }
 
     @Override
     public @Nullable V fetchSession(K key, Instant sessionStartTime, Instant sessionEndTime) {
         Objects.requireNonNull(key, "key cannot be null");
         S stored = this.<@Nullable S>ask(store -> store.fetchSession(key, sessionStartTime, sessionEndTime));
-        return stored == null ? null : shown.show(stored);
+        return stored == null ? null : mapper.show(stored);
     }
 
     @Override
@@ -109,11 +109,11 @@ final class LiveSessionStore<K, S, V> implements ReadOnlySessionStore<K, V> {
     }
 
     private KeyValueIterator<Windowed<K>, V> show(
-            Function<ReadOnlySessionStore<K, S>, KeyValueIterator<Windowed<K>, S>> question) {
-        return new MappedEntries<>(this.<KeyValueIterator<Windowed<K>, S>>ask(question), shown);
+            Function<ReadOnlySessionStore<K, S>, KeyValueIterator<Windowed<K>, S>> query) {
+        return new MappedEntries<>(this.<KeyValueIterator<Windowed<K>, S>>ask(query), mapper);
     }
 
-    private <R extends @Nullable Object> R ask(Function<ReadOnlySessionStore<K, S>, R> question) {
-        return handle.ask(question);
+    private <R extends @Nullable Object> R ask(Function<ReadOnlySessionStore<K, S>, R> query) {
+        return handle.ask(query);
     }
 }

@@ -38,20 +38,20 @@ final class LiveStores implements StateStoreProvider {
 
     private static Object live(StoreHandle handle, StateStore example, QueryableStoreType<?> type) {
         if (example instanceof ReadOnlyKeyValueStore<?, ?>) {
-            return new LiveKeyValueStore<Object, Object, Object>(handle, showing(type));
+            return new LiveKeyValueStore<Object, Object, Object>(handle, mapperFor(type));
         }
         if (example instanceof ReadOnlyWindowStore<?, ?>) {
-            return new LiveWindowStore<Object, Object, Object>(handle, showing(type));
+            return new LiveWindowStore<Object, Object, Object>(handle, mapperFor(type));
         }
         if (example instanceof ReadOnlySessionStore<?, ?>) {
-            return new LiveSessionStore<Object, Object, Object>(handle, showing(type));
+            return new LiveSessionStore<Object, Object, Object>(handle, mapperFor(type));
         }
         throw new InvalidStateStoreException("store " + example.name() + " is a "
-                + example.getClass().getSimpleName() + ", which can only be asked by StreamsApp.query");
+                + example.getClass().getSimpleName() + ", which can only be read with StreamsApp.query");
     }
 
     /** Returns a conversion that strips the timestamps or headers that the requested store type omits. */
-    private static MappedEntries.Showing<Object, Object> showing(QueryableStoreType<?> type) {
+    private static MappedEntries.Showing<Object, Object> mapperFor(QueryableStoreType<?> type) {
         if (type instanceof QueryableStoreTypes.KeyValueStoreType<?, ?>
                 || type instanceof QueryableStoreTypes.WindowStoreType<?, ?>
                 || type instanceof QueryableStoreTypes.SessionStoreType<?, ?>) {

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveWindowStore<K, S, V> implements ReadOnlyWindowStore<K, V> {
     private final StoreHandle handle;
-    private final MappedEntries.Showing<S, V> shown;
+    private final MappedEntries.Showing<S, V> mapper;
 
-    LiveWindowStore(StoreHandle handle, MappedEntries.Showing<S, V> shown) {
+    LiveWindowStore(StoreHandle handle, MappedEntries.Showing<S, V> mapper) {
         this.handle = handle;
-        this.shown = shown;
+        this.mapper = mapper;
     }
 
     @Override
     public @Nullable V fetch(K key, long time) {
         Objects.requireNonNull(key, "key cannot be null");
         S stored = this.<@Nullable S>ask(store -> store.fetch(key, time));
-        return stored == null ? null : shown.show(stored);
+        return stored == null ? null : mapper.show(stored);
     }
 
     @Override
@@ -42,8 +42,8 @@ final class LiveWindowStore<K, S, V> implements ReadOnlyWindowStore<K, V> {
         return ofKey(store -> store.backwardFetch(key, timeFrom, timeTo));
     }
 
-    private WindowStoreIterator<V> ofKey(Function<ReadOnlyWindowStore<K, S>, WindowStoreIterator<S>> question) {
-        return new MappedEntries.OfWindows<>(this.<WindowStoreIterator<S>>ask(question), shown);
+    private WindowStoreIterator<V> ofKey(Function<ReadOnlyWindowStore<K, S>, WindowStoreIterator<S>> query) {
+        return new MappedEntries.OfWindows<>(this.<WindowStoreIterator<S>>ask(query), mapper);
     }
 
     @Override
@@ -79,11 +79,11 @@ final class LiveWindowStore<K, S, V> implements ReadOnlyWindowStore<K, V> {
     }
 
     private KeyValueIterator<Windowed<K>, V> show(
-            Function<ReadOnlyWindowStore<K, S>, KeyValueIterator<Windowed<K>, S>> question) {
-        return new MappedEntries<>(this.<KeyValueIterator<Windowed<K>, S>>ask(question), shown);
+            Function<ReadOnlyWindowStore<K, S>, KeyValueIterator<Windowed<K>, S>> query) {
+        return new MappedEntries<>(this.<KeyValueIterator<Windowed<K>, S>>ask(query), mapper);
     }
 
-    private <R extends @Nullable Object> R ask(Function<ReadOnlyWindowStore<K, S>, R> question) {
-        return handle.ask(question);
+    private <R extends @Nullable Object> R ask(Function<ReadOnlyWindowStore<K, S>, R> query) {
+        return handle.ask(query);
     }
 }

@@ -18,7 +18,7 @@ public final class LocalTasks {
     // Volatile: set at startup, and replaced when the input topics change.
     private volatile @Nullable List<TaskSpec> planned;
     // Volatile: replaced by the group's thread.
-    private volatile @Nullable MemberAssignment part;
+    private volatile @Nullable MemberAssignment assignment;
     private volatile @Nullable TaskView globals;
 
     /** Sets the tasks of the whole application. */
@@ -26,8 +26,8 @@ public final class LocalTasks {
         planned = tasks.stream().sorted(Comparator.comparing(TaskSpec::id)).toList();
     }
 
-    public void assigned(MemberAssignment decided) {
-        part = decided;
+    public void assigned(MemberAssignment current) {
+        assignment = current;
     }
 
     /** Registers an opened task, replacing any earlier view of it. */
@@ -46,43 +46,43 @@ public final class LocalTasks {
 
     /** Returns all tasks of the application in id order; empty before the first assignment. */
     Optional<List<TaskSpec>> planned() {
-        return part == null ? Optional.empty() : Optional.ofNullable(planned);
+        return assignment == null ? Optional.empty() : Optional.ofNullable(planned);
     }
 
     /** Returns the local active tasks in id order; empty before the first assignment. */
-    Optional<List<TaskSpec>> own() {
-        MemberAssignment decided = part;
-        return decided == null
+    Optional<List<TaskSpec>> active() {
+        MemberAssignment current = assignment;
+        return current == null
                 ? Optional.empty()
                 : planned()
                         .map(all -> all.stream()
-                                .filter(task -> decided.active().contains(task.id()))
+                                .filter(task -> current.active().contains(task.id()))
                                 .toList());
     }
 
     /** Returns the open local standby tasks in id order; empty before the first assignment. */
-    Optional<List<TaskSpec>> copies() {
-        MemberAssignment decided = part;
-        return decided == null
+    Optional<List<TaskSpec>> standbys() {
+        MemberAssignment current = assignment;
+        return current == null
                 ? Optional.empty()
                 : planned()
                         .map(all -> all.stream()
-                                .filter(task -> decided.standby().contains(task.id()))
+                                .filter(task -> current.standby().contains(task.id()))
                                 .filter(task -> view(task.id()).isPresent())
                                 .toList());
     }
 
     /** Returns whether the task is assigned here only as a standby. */
-    boolean isCopy(TaskId task) {
-        MemberAssignment decided = part;
-        return decided != null
-                && decided.standby().contains(task)
-                && !decided.active().contains(task);
+    boolean isStandby(TaskId task) {
+        MemberAssignment current = assignment;
+        return current != null
+                && current.standby().contains(task)
+                && !current.active().contains(task);
     }
 
     /** Returns the latest assignment, if any. */
-    Optional<MemberAssignment> part() {
-        return Optional.ofNullable(part);
+    Optional<MemberAssignment> assignment() {
+        return Optional.ofNullable(assignment);
     }
 
     /** Returns a task's view; empty if the task is not open. */

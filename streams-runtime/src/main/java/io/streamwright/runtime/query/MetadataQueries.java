@@ -39,15 +39,15 @@ public final class MetadataQueries {
 
     private final StoreQueries stores;
     private final LocalTasks tasks;
-    private final AppStatus standing;
+    private final AppStatus status;
     private final String applicationId;
     private final HostInfo host;
 
     public MetadataQueries(
-            StoreQueries stores, LocalTasks tasks, AppStatus standing, String applicationId, HostInfo host) {
+            StoreQueries stores, LocalTasks tasks, AppStatus status, String applicationId, HostInfo host) {
         this.stores = stores;
         this.tasks = tasks;
-        this.standing = standing;
+        this.status = status;
         this.applicationId = applicationId;
         this.host = host;
     }
@@ -55,17 +55,18 @@ public final class MetadataQueries {
     /** Implements {@code StreamsApp.metadataForAllStreamsClients}. */
     public Collection<StreamsMetadata> allInstances() {
         requireRunning();
-        return tasks.part().map(this::instances).orElse(List.of());
+        return tasks.assignment().map(this::instances).orElse(List.of());
     }
 
-    private List<StreamsMetadata> instances(MemberAssignment part) {
+    private List<StreamsMetadata> instances(MemberAssignment assignment) {
         List<StreamsMetadata> all = new ArrayList<>();
         if (host.equals(HostInfo.unavailable())) {
-            all.add(instance(host, part.active(), part.standby()));
+            all.add(instance(host, assignment.active(), assignment.standby()));
         }
-        part.activeByHost()
-                .forEach((address, active) -> all.add(
-                        instance(hostOf(address), active, part.standbyByHost().getOrDefault(address, Set.of()))));
+        assignment
+                .activeByHost()
+                .forEach((address, active) -> all.add(instance(
+                        hostOf(address), active, assignment.standbyByHost().getOrDefault(address, Set.of()))));
         return all;
     }
 
@@ -107,11 +108,11 @@ public final class MetadataQueries {
     /** Implements {@code StreamsApp.queryMetadataForKey}. */
     public <K> KeyQueryMetadata ofKey(String store, K key, Headers headers, Serializer<K> keySerializer) {
         Objects.requireNonNull(keySerializer, "keySerializer cannot be null");
-        return ofKey(store, key, asked -> {
-            byte[] bytes = keySerializer.serialize(asked.topic, headers, key);
+        return ofKey(store, key, input -> {
+            byte[] bytes = keySerializer.serialize(input.topic, headers, key);
             return KeyPartitioner.partition(
                     Objects.requireNonNull(bytes, "keySerializer returned null for a key that is not null"),
-                    asked.partitions);
+                    input.partitions);
         });
     }
 
@@ -119,12 +120,12 @@ public final class MetadataQueries {
     public <K> KeyQueryMetadata ofKey(
             String store, K key, Headers headers, StreamPartitioner<? super K, ?> partitioner) {
         Objects.requireNonNull(partitioner, "partitioner cannot be null");
-        return ofKey(store, key, asked -> chosen(asked, key, headers, partitioner));
+        return ofKey(store, key, input -> chosen(input, key, headers, partitioner));
     }
 
     @SuppressWarnings("NullAway") // There is no value to choose by.
-    private static <K, V> int chosen(Input asked, K key, Headers headers, StreamPartitioner<? super K, V> partitioner) {
-        Optional<Set<Integer>> chosen = partitioner.partitions(asked.topic, key, null, headers, asked.partitions);
+    private static <K, V> int chosen(Input input, K key, Headers headers, StreamPartitioner<? super K, V> partitioner) {
+        Optional<Set<Integer>> chosen = partitioner.partitions(input.topic, key, null, headers, input.partitions);
         if (chosen.isEmpty() || chosen.get().size() != 1) {
             throw new IllegalArgumentException("the partitioner chose " + chosen + " for key " + key
                     + ", but a key has one owner: it must choose one partition. If it leaves the choice to the default, ask with"
@@ -138,8 +139,8 @@ public final class MetadataQueries {
         Objects.requireNonNull(key, "key cannot be null");
         requireRunning();
         stores.example(store);
-        Optional<MemberAssignment> part = tasks.part();
-        if (tasks.planned().isEmpty() || part.isEmpty()) {
+        Optional<MemberAssignment> assignment = tasks.assignment();
+        if (tasks.planned().isEmpty() || assignment.isEmpty()) {
             return KeyQueryMetadata.NOT_AVAILABLE;
         }
         if (stores.isGlobal(store)) {
@@ -149,28 +150,29 @@ public final class MetadataQueries {
         return stores.tasksOf(store).stream()
                 .filter(task -> task.id().partition() == partition)
                 .findFirst()
-                .flatMap(task -> ownerOf(task.id(), part.get())
-                        .map(owner -> new KeyQueryMetadata(owner, copiesOf(task.id(), part.get()), partition)))
+                .flatMap(task -> ownerOf(task.id(), assignment.get())
+                        .map(owner ->
+                                new KeyQueryMetadata(owner, standbyHosts(task.id(), assignment.get()), partition)))
                 .orElse(KeyQueryMetadata.NOT_AVAILABLE);
     }
 
-    private Optional<HostInfo> ownerOf(TaskId task, MemberAssignment part) {
-        if (part.active().contains(task)) {
+    private Optional<HostInfo> ownerOf(TaskId task, MemberAssignment assignment) {
+        if (assignment.active().contains(task)) {
             return Optional.of(host);
         }
-        return part.activeByHost().entrySet().stream()
+        return assignment.activeByHost().entrySet().stream()
                 .filter(instance -> instance.getValue().contains(task))
                 .map(instance -> hostOf(instance.getKey()))
                 .findFirst();
     }
 
-    private Set<HostInfo> copiesOf(TaskId task, MemberAssignment part) {
+    private Set<HostInfo> standbyHosts(TaskId task, MemberAssignment assignment) {
         Set<HostInfo> hosts = new HashSet<>();
-        if (part.standby().contains(task)) {
+        if (assignment.standby().contains(task)) {
             hosts.add(host);
         }
-        part.standbyByHost().forEach((address, copied) -> {
-            if (copied.contains(task)) {
+        assignment.standbyByHost().forEach((address, standbys) -> {
+            if (standbys.contains(task)) {
                 hosts.add(hostOf(address));
             }
         });
@@ -193,7 +195,7 @@ public final class MetadataQueries {
     public Map<String, Map<Integer, LagInfo>> lags(LogTopics topics) {
         Map<String, Map<Integer, LagInfo>> lags = new TreeMap<>();
         List<TaskSpec> all = Stream.concat(
-                        tasks.own().orElse(List.of()).stream(), tasks.copies().orElse(List.of()).stream())
+                        tasks.active().orElse(List.of()).stream(), tasks.standbys().orElse(List.of()).stream())
                 .distinct()
                 .toList();
         Map<TopicPartition, Long> ends = topics.stableOffsets(changelogs(all));
@@ -245,15 +247,15 @@ public final class MetadataQueries {
     }
 
     /** Returns the metadata of the standby thread; empty if there are no standby tasks. */
-    public Optional<ThreadMetadata> copier(String name) {
-        Set<TaskMetadata> copies = new HashSet<>();
-        tasks.copies().orElse(List.of()).stream()
-                .filter(task -> tasks.isCopy(task.id()))
+    public Optional<ThreadMetadata> standbyThread(String name) {
+        Set<TaskMetadata> standbys = new HashSet<>();
+        tasks.standbys().orElse(List.of()).stream()
+                .filter(task -> tasks.isStandby(task.id()))
                 .forEach(task ->
-                        copies.add(new LocalTask(task.id(), task.inputs().keySet(), Map.of(), Map.of())));
-        return copies.isEmpty()
+                        standbys.add(new LocalTask(task.id(), task.inputs().keySet(), Map.of(), Map.of())));
+        return standbys.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new LocalWorker(applicationId, name, "RUNNING", Set.of(), copies));
+                : Optional.of(new LocalWorker(applicationId, name, "RUNNING", Set.of(), standbys));
     }
 
     private ThreadMetadata worker(WorkerTasks worker, Map<TopicPartition, Long> ends) {
@@ -272,13 +274,13 @@ public final class MetadataQueries {
         }
         String running = ready ? "RUNNING" : "STARTING";
         return new LocalWorker(
-                applicationId, worker.name(), standing.hasEnded() ? "PENDING_SHUTDOWN" : running, active, Set.of());
+                applicationId, worker.name(), status.hasEnded() ? "PENDING_SHUTDOWN" : running, active, Set.of());
     }
 
     private void requireRunning() {
-        standing.requireStarted("metadata");
-        if (standing.hasEnded()) {
-            throw new IllegalStateException("the application does not run any more: " + standing.describe());
+        status.requireStarted("metadata");
+        if (status.hasEnded()) {
+            throw new IllegalStateException("the application does not run any more: " + status.describe());
         }
     }
 

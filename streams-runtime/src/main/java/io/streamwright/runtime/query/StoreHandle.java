@@ -13,7 +13,7 @@ record StoreHandle(TaskView view, String store, boolean stale) {
 
     /** Runs a query against a single commit of the store. */
     @SuppressWarnings("unchecked") // The caller knows the store's kind.
-    <S, R extends @Nullable Object> R ask(Function<S, R> question) {
-        return view.<R>ask(store, stale, asked -> question.apply((S) asked)).value();
+    <S, R extends @Nullable Object> R ask(Function<S, R> query) {
+        return view.<R>ask(store, stale, opened -> query.apply((S) opened)).value();
     }
 }

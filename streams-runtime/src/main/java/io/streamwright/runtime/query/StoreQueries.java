@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes interactive queries to local stores. Thread-safe. */
 public final class StoreQueries {
-    private final Blueprint program;
+    private final Blueprint topology;
     private final LocalTasks tasks;
-    private final AppStatus standing;
+    private final AppStatus status;
     private final String owner;
     /** An unopened instance of each store, used to check its type. */
     private final Map<String, StateStore> examples = new ConcurrentHashMap<>();
@@ -43,10 +43,10 @@ public final class StoreQueries {
      *
      * @param owner describes this instance in messages
      */
-    public StoreQueries(Blueprint program, LocalTasks tasks, AppStatus standing, String owner) {
-        this.program = program;
+    public StoreQueries(Blueprint topology, LocalTasks tasks, AppStatus status, String owner) {
+        this.topology = topology;
         this.tasks = tasks;
-        this.standing = standing;
+        this.status = status;
         this.owner = owner;
     }
 
@@ -58,7 +58,7 @@ public final class StoreQueries {
         if (!type.accepts(example)) {
             throw new InvalidStateStoreException("store " + wanted.storeName() + " is a "
                     + example.getClass().getSimpleName() + ", which " + type
-                    + " does not accept: take the QueryableStoreTypes method for its kind");
+                    + " does not accept: use the QueryableStoreTypes method for its kind");
         }
         if (tasks.planned().isPresent() && !isGlobal(wanted.storeName())) {
             localTasksOf(wanted.storeName(), wanted.partition(), wanted.staleStoresEnabled());
@@ -79,30 +79,32 @@ public final class StoreQueries {
         if (isGlobal(store)) {
             results.setGlobalResult(QueryResult.forFailure(
                     FailureReason.UNKNOWN_QUERY_TYPE,
-                    "store " + store + " is a global store, which no query can be asked: read it by StreamsApp.store"));
+                    "store " + store
+                            + " is a global store, which does not support queries: read it with StreamsApp.store"));
             return results;
         }
         if (request.isAllPartitions()) {
             localTasksOf(store, null, !request.isRequireActive())
-                    .forEach(task -> results.addResult(task.id().partition(), ask(task, request)));
+                    .forEach(task -> results.addResult(task.id().partition(), execute(task, request)));
             return results;
         }
         for (int partition : request.getPartitions()) {
-            results.addResult(partition, ask(partition, request));
+            results.addResult(partition, execute(partition, request));
         }
         return results;
     }
 
-    private <R> QueryResult<R> ask(int partition, StateQueryRequest<R> request) {
+    private <R> QueryResult<R> execute(int partition, StateQueryRequest<R> request) {
         try {
-            boolean copies = !request.isRequireActive();
-            if (isElsewhere(request.getStoreName(), partition, copies)) {
-                boolean isCopy = !isElsewhere(request.getStoreName(), partition, true);
+            boolean standbys = !request.isRequireActive();
+            if (isElsewhere(request.getStoreName(), partition, standbys)) {
+                boolean isStandby = !isElsewhere(request.getStoreName(), partition, true);
                 return QueryResult.forFailure(
-                        isCopy ? FailureReason.NOT_ACTIVE : FailureReason.NOT_PRESENT,
+                        isStandby ? FailureReason.NOT_ACTIVE : FailureReason.NOT_PRESENT,
                         elsewhere(request.getStoreName(), partition));
             }
-            return ask(localTasksOf(request.getStoreName(), partition, copies).get(0), request);
+            return execute(
+                    localTasksOf(request.getStoreName(), partition, standbys).get(0), request);
         } catch (StreamsRebalancingException e) {
             return QueryResult.forFailure(FailureReason.NOT_PRESENT, messageOf(e));
         } catch (InvalidStateStorePartitionException e) {
@@ -110,7 +112,7 @@ public final class StoreQueries {
         }
     }
 
-    private <R> QueryResult<R> ask(TaskSpec task, StateQueryRequest<R> request) {
+    private <R> QueryResult<R> execute(TaskSpec task, StateQueryRequest<R> request) {
         String store = request.getStoreName();
         Optional<TaskView> view = tasks.view(task.id());
         if (view.isEmpty()) {
@@ -122,7 +124,9 @@ public final class StoreQueries {
         try {
             return view.get()
                     .<QueryResult<R>>ask(
-                            store, tasks.isCopy(task.id()), asked -> asked.query(request.getQuery(), bound, config))
+                            store,
+                            tasks.isStandby(task.id()),
+                            opened -> opened.query(request.getQuery(), bound, config))
                     .value();
         } catch (StreamsRebalancingException e) {
             return QueryResult.forFailure(FailureReason.NOT_ACTIVE, messageOf(e));
@@ -142,9 +146,9 @@ public final class StoreQueries {
      * @throws StreamsStoppedException if it is closing or closed
      */
     void requireRunning(String store) {
-        standing.requireStarted("store " + store);
-        if (standing.hasEnded()) {
-            throw new StreamsStoppedException("store " + store + " cannot be read any more: " + standing.describe());
+        status.requireStarted("store " + store);
+        if (status.hasEnded()) {
+            throw new StreamsStoppedException("store " + store + " cannot be read any more: " + status.describe());
         }
     }
 
@@ -155,10 +159,10 @@ public final class StoreQueries {
 
     /** Returns the store's definition, or throws if the topology has none. */
     StoreNode required(String store) {
-        StoreNode node = program.stores().get(store);
+        StoreNode node = topology.stores().get(store);
         if (node == null) {
             throw new UnknownStateStoreException("the topology has no store " + store + "; it has "
-                    + new TreeSet<>(program.stores().keySet()));
+                    + new TreeSet<>(topology.stores().keySet()));
         }
         return node;
     }
@@ -169,13 +173,13 @@ public final class StoreQueries {
      * @throws StreamsRebalancingException if they are not known yet
      */
     List<TaskSpec> tasksOf(String store) {
-        return having(store, tasks.planned());
+        return withStore(store, tasks.planned());
     }
 
-    private List<TaskSpec> having(String store, Optional<List<TaskSpec>> all) {
+    private List<TaskSpec> withStore(String store, Optional<List<TaskSpec>> all) {
         return all
                 .orElseThrow(() -> new StreamsRebalancingException(
-                        "store " + store + " is not assigned yet, ask again: " + standing.describe()))
+                        "store " + store + " is not assigned yet, retry: " + status.describe()))
                 .stream()
                 .filter(task -> task.subTopology().stores().contains(store))
                 .toList();
@@ -185,14 +189,14 @@ public final class StoreQueries {
      * Returns the local tasks that host a store, in partition order.
      *
      * @param partition null for all partitions
-     * @param copies whether to include standby tasks
+     * @param standbys whether to include standby tasks
      * @throws StreamsRebalancingException before the first assignment
      * @throws InvalidStateStorePartitionException if the partition does not exist or is on another instance
      */
-    private List<TaskSpec> localTasksOf(String store, @Nullable Integer partition, boolean copies) {
-        List<TaskSpec> all = new ArrayList<>(having(store, tasks.own()));
-        if (copies) {
-            having(store, tasks.copies()).stream()
+    private List<TaskSpec> localTasksOf(String store, @Nullable Integer partition, boolean standbys) {
+        List<TaskSpec> all = new ArrayList<>(withStore(store, tasks.active()));
+        if (standbys) {
+            withStore(store, tasks.standbys()).stream()
                     .filter(task -> !all.contains(task))
                     .forEach(all::add);
             all.sort(Comparator.comparing(TaskSpec::id));
@@ -200,13 +204,13 @@ public final class StoreQueries {
         if (partition == null) {
             return all;
         }
-        List<TaskSpec> asked =
+        List<TaskSpec> matching =
                 all.stream().filter(task -> task.id().partition() == partition).toList();
-        if (asked.isEmpty()) {
+        if (matching.isEmpty()) {
             throw new InvalidStateStorePartitionException(
-                    isElsewhere(store, partition, copies) ? elsewhere(store, partition) : noSuch(store, partition));
+                    isElsewhere(store, partition, standbys) ? elsewhere(store, partition) : noSuch(store, partition));
         }
-        return asked;
+        return matching;
     }
 
     private String noSuch(String store, int partition) {
@@ -215,9 +219,9 @@ public final class StoreQueries {
         return "store " + store + " has no partition " + partition + "; it has " + count + ", from 0 on" + owned;
     }
 
-    private boolean isElsewhere(String store, int partition, boolean copies) {
+    private boolean isElsewhere(String store, int partition, boolean standbys) {
         return tasksOf(store).stream().anyMatch(task -> task.id().partition() == partition)
-                && localTasksOf(store, null, copies).stream()
+                && localTasksOf(store, null, standbys).stream()
                         .noneMatch(task -> task.id().partition() == partition);
     }
 
@@ -240,27 +244,27 @@ public final class StoreQueries {
 
     private StreamsRebalancingException notOpen(TaskSpec task, String store) {
         return new StreamsRebalancingException("store " + store + " of task " + task.id()
-                + " is not open, as the task is moving to a worker: ask again. " + standing.describe());
+                + " is not open, as the task is moving to a worker: retry. " + status.describe());
     }
 
     boolean isGlobal(String store) {
-        return program.globals().stream().anyMatch(part -> part.stores().contains(store));
+        return topology.globals().stream().anyMatch(global -> global.stores().contains(store));
     }
 
     /**
      * Returns the views of the local tasks that host a store, in partition order, or the one view of a global store.
      *
-     * @param copies whether to include standby tasks
+     * @param standbys whether to include standby tasks
      */
-    List<TaskView> views(String store, @Nullable Integer partition, boolean copies) {
+    List<TaskView> views(String store, @Nullable Integer partition, boolean standbys) {
         requireRunning(store);
         if (isGlobal(store)) {
             return List.of(tasks.globals()
                     .orElseThrow(() -> new StreamsRebalancingException(
-                            "global store " + store + " is not open yet, ask again: " + standing.describe())));
+                            "global store " + store + " is not open yet, retry: " + status.describe())));
         }
         List<TaskView> views = new ArrayList<>();
-        for (TaskSpec task : localTasksOf(store, partition, copies)) {
+        for (TaskSpec task : localTasksOf(store, partition, standbys)) {
             views.add(open(task, store));
         }
         return views;

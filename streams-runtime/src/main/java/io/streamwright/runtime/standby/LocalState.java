@@ -26,7 +26,7 @@ public final class LocalState {
     private final ToLongFunction<TaskId> onDisk;
     private final Map<TaskId, Long> followed = new ConcurrentHashMap<>();
     /** Cached position sums of state on disk, valid until the task is opened. */
-    private final Map<TaskId, Long> resting = new ConcurrentHashMap<>();
+    private final Map<TaskId, Long> stored = new ConcurrentHashMap<>();
 
     /**
      * Creates a tracker for a state directory.
@@ -47,7 +47,7 @@ public final class LocalState {
 
     /** Records the sum of a standby task's changelog positions. */
     void reached(TaskId task, long positions) {
-        resting.remove(task);
+        stored.remove(task);
         followed.put(task, positions);
     }
 
@@ -58,7 +58,7 @@ public final class LocalState {
 
     /** Invalidates the cached position of a task whose state was deleted or is about to be opened. */
     public void changed(TaskId task) {
-        resting.remove(task);
+        stored.remove(task);
     }
 
     /**
@@ -71,11 +71,11 @@ public final class LocalState {
         Map<TaskId, Long> positions = new TreeMap<>();
         for (TaskId task : logged.get()) {
             if (present.contains(task)) {
-                resting.remove(task);
+                stored.remove(task);
                 continue;
             }
             Long position = followed.get(task);
-            long known = position == null ? resting(task) : position;
+            long known = position == null ? stored(task) : position;
             if (known > 0) {
                 positions.put(task, known);
             }
@@ -83,8 +83,8 @@ public final class LocalState {
         return positions;
     }
 
-    private long resting(TaskId task) {
-        Long known = resting.get(task);
+    private long stored(TaskId task) {
+        Long known = stored.get(task);
         if (known != null) {
             return known;
         }
@@ -93,16 +93,12 @@ public final class LocalState {
         }
         try {
             long positions = onDisk.applyAsLong(task);
-            resting.put(task, positions);
+            stored.put(task, positions);
             return positions;
         } catch (LockException inUse) {
             LOG.debug("state of task {} is in use and not offered: {}", task, inUse.toString());
         } catch (RuntimeException unreadable) {
-            LOG.warn(
-                    "state of task {} in {} cannot be read, and is not offered: it matters when the task comes",
-                    task,
-                    directory,
-                    unreadable);
+            LOG.warn("state of task {} in {} cannot be read, so the assignor ignores it", task, directory, unreadable);
         }
         return 0;
     }

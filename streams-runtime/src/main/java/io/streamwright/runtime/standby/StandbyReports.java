@@ -23,20 +23,20 @@ public final class StandbyReports {
 
     void started(TopicPartition changelog, String store, long startOffset) {
         LOG.info("standby store={} changelog={} from={}", store, changelog, startOffset);
-        tell(told -> told.onUpdateStart(changelog, store, startOffset));
+        callListener(user -> user.onUpdateStart(changelog, store, startOffset));
     }
 
     void loaded(TopicPartition changelog, String store, TaskId task, Batch batch) {
-        tell(told ->
-                told.onBatchLoaded(changelog, store, task, batch.lastOffset(), batch.records(), batch.endOffset()));
+        callListener(user ->
+                user.onBatchLoaded(changelog, store, task, batch.lastOffset(), batch.records(), batch.endOffset()));
     }
 
     void suspended(TopicPartition changelog, String store, Batch last, SuspendReason reason) {
         LOG.info("standby store={} changelog={} at={} ended={}", store, changelog, last.lastOffset(), reason);
-        tell(told -> told.onUpdateSuspended(changelog, store, last.lastOffset(), last.endOffset(), reason));
+        callListener(user -> user.onUpdateSuspended(changelog, store, last.lastOffset(), last.endOffset(), reason));
     }
 
-    private void tell(Consumer<StandbyUpdateListener> call) {
+    private void callListener(Consumer<StandbyUpdateListener> call) {
         ListenerFailedException.guard(listener, call);
     }
 

@@ -32,14 +32,14 @@ public final class Standbys {
             if (tasks.isEmpty() || closed || !support.supervisor().tryAddThread(name)) {
                 return;
             }
-            running = made();
+            running = createLoop();
             loop = running;
             LoopThread.startLasting(name, running::run);
         }
         running.follow(tasks);
     }
 
-    private StandbyLoop made() {
+    private StandbyLoop createLoop() {
         try {
             return new StandbyLoop(name, log, support);
         } catch (Throwable e) {

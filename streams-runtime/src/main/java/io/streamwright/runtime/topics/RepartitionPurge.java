@@ -27,7 +27,7 @@ public final class RepartitionPurge {
     private final long intervalMs;
     private final Map<TaskId, Long> purgedAtMs = new HashMap<>();
     /** Tasks with a purge in flight. The executor removes them. */
-    private final Set<TaskId> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<TaskId> inFlight = ConcurrentHashMap.newKeySet();
     // Volatile: written by executor threads. Two concurrent failures may both be logged.
     /** Whether the last purge failed. Suppresses repeated warnings, for example about a missing ACL. */
     private volatile boolean failing;
@@ -47,14 +47,14 @@ public final class RepartitionPurge {
 
     /** Starts a purge up to the task's committed offsets, if one is due and none is in flight. */
     public void note(TaskId task, Supplier<Map<TopicPartition, Long>> committed, long nowMs) {
-        if (nowMs - purgedAtMs.computeIfAbsent(task, first -> nowMs) < intervalMs || underWay.contains(task)) {
+        if (nowMs - purgedAtMs.computeIfAbsent(task, first -> nowMs) < intervalMs || inFlight.contains(task)) {
             return;
         }
         purgedAtMs.put(task, nowMs);
         Map<TopicPartition, Long> consumed = new HashMap<>(committed.get());
         consumed.keySet().removeIf(partition -> !repartitionTopics.contains(partition.topic()));
         if (!consumed.isEmpty()) {
-            underWay.add(task);
+            inFlight.add(task);
             calls.execute(() -> purge(task, consumed));
         }
     }
@@ -66,14 +66,14 @@ public final class RepartitionPurge {
         } catch (KafkaException e) {
             if (!failing) {
                 LOG.warn(
-                        "task {} cannot drop what it has consumed; that is tried again every {} ms, silently: {}",
+                        "task {} cannot purge its repartition topics, and retries every {} ms without further warnings: {}",
                         task,
                         intervalMs,
                         e.toString());
             }
             failing = true;
         } finally {
-            underWay.remove(task);
+            inFlight.remove(task);
         }
     }
 }

@@ -26,7 +26,7 @@ public final class ReplicaRacks implements Function<TopicPartition, Optional<Set
         try {
             return new ReplicaRacks(topics.racks(partitions));
         } catch (KafkaException e) {
-            LOG.warn("tasks are placed without knowing in which racks their partitions are: {}", e.toString());
+            LOG.warn("cannot look up racks, so tasks are assigned without rack awareness: {}", e.toString());
             return new ReplicaRacks(Map.of());
         }
     }

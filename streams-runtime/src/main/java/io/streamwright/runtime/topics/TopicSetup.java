@@ -97,7 +97,7 @@ public final class TopicSetup implements TopicCatalog {
         if (!autoCreate) {
             throw new UnknownTopicOrPartitionException("output topic " + topic + " does not exist"
                     + (topics.areMadeByOthers()
-                            ? ": create it on the brokers, which no application does by itself"
+                            ? ": create it on the brokers; applications create only their internal topics"
                             : " and " + StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG
                                     + " is off; create it, or switch that on"));
         }
@@ -110,7 +110,7 @@ public final class TopicSetup implements TopicCatalog {
             topics.create(topic);
             LOG.info("topic created name={} partitions={}", topic.name(), topic.partitions());
         } catch (TopicExistsException e) {
-            LOG.debug("topic {} was created by somebody else meanwhile", topic.name(), e);
+            LOG.debug("topic {} was created concurrently", topic.name(), e);
         }
     }
 }

@@ -32,17 +32,17 @@ final class DiscardedDeadLetters {
     /** Returns the application's own handler, given that or a wrapper from {@link #of}. */
     static Object unwrap(Object handler) {
         if (handler instanceof Deserialization wrapper) {
-            return wrapper.asked();
+            return wrapper.delegate();
         }
-        return handler instanceof Processing wrapper ? wrapper.asked() : handler;
+        return handler instanceof Processing wrapper ? wrapper.delegate() : handler;
     }
 
-    private static void leaveOut(ErrorHandlerContext context, List<ProducerRecord<byte[], byte[]>> letters) {
-        if (!letters.isEmpty()) {
+    private static void discard(ErrorHandlerContext context, List<ProducerRecord<byte[], byte[]>> deadLetters) {
+        if (!deadLetters.isEmpty()) {
             LOG.warn(
-                    "dead letters={} of a record that keeps a store outside of transactions are not written: topic={} partition={}"
+                    "dead letters={} are discarded for a global or restoring store: topic={} partition={}"
                             + " offset={} processor={}",
-                    letters.size(),
+                    deadLetters.size(),
                     context.topic(),
                     context.partition(),
                     context.offset(),
@@ -50,13 +50,14 @@ final class DiscardedDeadLetters {
         }
     }
 
-    private record Deserialization(DeserializationExceptionHandler asked) implements DeserializationExceptionHandler {
+    private record Deserialization(DeserializationExceptionHandler delegate)
+            implements DeserializationExceptionHandler {
         @Override
         public DeserializationExceptionHandler.Response handleError(
                 ErrorHandlerContext context, ConsumerRecord<byte[], byte[]> record, Exception exception) {
             DeserializationExceptionHandler.Response response =
-                    requireNonNull(asked.handleError(context, record, exception), NO_RESPONSE);
-            leaveOut(context, response.deadLetterQueueRecords());
+                    requireNonNull(delegate.handleError(context, record, exception), NO_RESPONSE);
+            discard(context, response.deadLetterQueueRecords());
             return switch (response.result()) {
                 case RESUME -> DeserializationExceptionHandler.Response.resume();
                 case FAIL -> DeserializationExceptionHandler.Response.fail();
@@ -64,13 +65,13 @@ final class DiscardedDeadLetters {
         }
     }
 
-    private record Processing(ProcessingExceptionHandler asked) implements ProcessingExceptionHandler {
+    private record Processing(ProcessingExceptionHandler delegate) implements ProcessingExceptionHandler {
         @Override
         public ProcessingExceptionHandler.Response handleError(
                 ErrorHandlerContext context, @Nullable Record<?, ?> record, Exception exception) {
             ProcessingExceptionHandler.Response response =
-                    requireNonNull(asked.handleError(context, record, exception), NO_RESPONSE);
-            leaveOut(context, response.deadLetterQueueRecords());
+                    requireNonNull(delegate.handleError(context, record, exception), NO_RESPONSE);
+            discard(context, response.deadLetterQueueRecords());
             return switch (response.result()) {
                 case RESUME -> ProcessingExceptionHandler.Response.resume();
                 case FAIL -> ProcessingExceptionHandler.Response.fail();

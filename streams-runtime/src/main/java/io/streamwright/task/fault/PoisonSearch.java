@@ -37,7 +37,7 @@ public final class PoisonSearch {
     private long suspects;
 
     private long limit = UNLIMITED;
-    private @Nullable Exception condemnedBy;
+    private @Nullable Exception poisonError;
 
     public PoisonSearch(TaskId task) {
         this.task = task;
@@ -56,8 +56,8 @@ public final class PoisonSearch {
     /** Returns and clears the error that marks the next record as poison; null if it can be processed. */
     @Nullable
     public Exception takeVerdict() {
-        Exception verdict = condemnedBy;
-        condemnedBy = null;
+        Exception verdict = poisonError;
+        poisonError = null;
         return verdict;
     }
 
@@ -79,14 +79,12 @@ public final class PoisonSearch {
             boolean wasAloneBefore = isSearching && limit == 1 && suspects == 1;
             suspects = 1;
             limit = 1;
-            condemnedBy = cause instanceof Exception exception ? exception : new StreamsException(cause);
+            poisonError = cause instanceof Exception exception ? exception : new StreamsException(cause);
             LOG.warn(
-                    "task {} aborts with this one record alone, which is given to the processing handler: {}",
-                    task,
-                    cause);
+                    "task {} aborts because of a single record, which goes to the processing handler: {}", task, cause);
             return !wasAloneBefore;
         }
-        LOG.warn("task {} aborts again, taken={}: it is done again with half as many records", task, taken);
+        LOG.warn("task {} aborts again, records={}: retrying with half as many", task, taken);
         suspects = taken;
         limit = taken / 2;
         return true;
@@ -106,7 +104,7 @@ public final class PoisonSearch {
     public void committed() {
         abortsInARow = 0;
         rejectionsAlone = 0;
-        condemnedBy = null;
+        poisonError = null;
         if (suspects > 0) {
             suspects = Math.max(0, suspects - sealed);
             limit = suspects == 0 ? UNLIMITED : Math.max(1, suspects / 2);

@@ -107,7 +107,7 @@ public final class RecordFaults {
     public void unreadable(FaultContext at, ConsumerRecord<byte[], byte[]> record, String what, Exception error) {
         DeserializationExceptionHandler handler = handlers.deserialization();
         DeserializationExceptionHandler.Response response =
-                ask(FaultKind.DESERIALIZATION, at, error, () -> handler.handleError(at, record, error));
+                callHandler(FaultKind.DESERIALIZATION, at, error, () -> handler.handleError(at, record, error));
         switch (response.result()) {
             case RESUME -> drop(FaultKind.DESERIALIZATION, at, error, response.deadLetterQueueRecords());
             case FAIL ->
@@ -138,7 +138,7 @@ public final class RecordFaults {
                 .filter(cause -> hasOwnCategory(at, cause))
                 .findFirst();
         if (categorized.isPresent()) {
-            throw LogCallFailedException.byTheProgram(categorized.get());
+            throw LogCallFailedException.fromUserCode(categorized.get());
         }
         if (Causes.of(error).anyMatch(ProcessorStateException.class::isInstance)) {
             throw fail(FaultKind.PROCESSING, at, "its store is broken (" + error + ")", error, List.of());
@@ -157,7 +157,7 @@ public final class RecordFaults {
     public void askProcessingHandler(FaultContext at, @Nullable Record<?, ?> record, Exception error) {
         ProcessingExceptionHandler handler = handlers.processing();
         ProcessingExceptionHandler.Response response =
-                ask(FaultKind.PROCESSING, at, error, () -> handler.handleError(at, record, error));
+                callHandler(FaultKind.PROCESSING, at, error, () -> handler.handleError(at, record, error));
         switch (response.result()) {
             case RESUME -> drop(FaultKind.PROCESSING, at, error, response.deadLetterQueueRecords());
             case FAIL ->
@@ -180,7 +180,7 @@ public final class RecordFaults {
                 + typeOf(record.value())
                 + ". Does it expect these, and does the source read them with the right serdes? "
                 + FaultKind.PROCESSING.setting()
-                + " is not asked about a wrong class, as a wrong serde makes all records fail";
+                + " is not called for a ClassCastException, as a wrong serde makes all records fail";
     }
 
     private static String typeOf(@Nullable Object data) {
@@ -204,8 +204,8 @@ public final class RecordFaults {
             throw fail(FaultKind.PRODUCTION, at, reason, error, List.of());
         }
         ProductionExceptionHandler handler = handlers.production();
-        ProductionExceptionHandler.Response response =
-                ask(FaultKind.PRODUCTION, at, error, () -> handler.handleSerializationError(at, record, error, origin));
+        ProductionExceptionHandler.Response response = callHandler(
+                FaultKind.PRODUCTION, at, error, () -> handler.handleSerializationError(at, record, error, origin));
         switch (response.result()) {
             case RESUME -> drop(FaultKind.PRODUCTION, at, error, response.deadLetterQueueRecords());
             case FAIL, RETRY -> throw fail(FaultKind.PRODUCTION, at, reason, error, response.deadLetterQueueRecords());
@@ -220,11 +220,11 @@ public final class RecordFaults {
      * @return true to retry, false to drop the record
      * @throws RecordFault if the task must fail
      */
-    public boolean isTriedAgain(
+    public boolean shouldRetry(
             FaultContext at, ProducerRecord<byte[], byte[]> record, String what, KafkaException refusal, int attempt) {
         ProductionExceptionHandler handler = handlers.production();
         ProductionExceptionHandler.Response response =
-                ask(FaultKind.PRODUCTION, at, refusal, () -> handler.handleError(at, record, refusal));
+                callHandler(FaultKind.PRODUCTION, at, refusal, () -> handler.handleError(at, record, refusal));
         String reason = what + ": " + refusal;
         return switch (response.result()) {
             case RESUME -> {
@@ -257,11 +257,11 @@ public final class RecordFaults {
                 : refusal;
     }
 
-    private <R> R ask(FaultKind kind, FaultContext at, Exception error, Supplier<@Nullable R> question) {
+    private <R> R callHandler(FaultKind kind, FaultContext at, Exception error, Supplier<@Nullable R> call) {
         long startNanos = clock.nanoTime();
         R response;
         try {
-            response = question.get();
+            response = call.get();
         } catch (Throwable failure) {
             throw handlerThrew(kind, handlers.describe(kind), at, error, failure);
         }
@@ -270,7 +270,7 @@ public final class RecordFaults {
             throw fail(
                     kind,
                     at,
-                    error + ", and " + handlers.describe(kind) + " returned null when it was asked about that",
+                    error + ", and " + handlers.describe(kind) + " returned null while handling it",
                     error,
                     List.of());
         }
@@ -280,11 +280,7 @@ public final class RecordFaults {
     private RecordFault handlerThrew(
             FaultKind kind, String handler, FaultContext at, Exception error, Throwable failure) {
         RecordFault fault = fail(
-                kind,
-                at,
-                error + ", and " + handler + " threw " + failure + " when it was asked about that",
-                error,
-                List.of());
+                kind, at, error + ", and " + handler + " threw " + failure + " while handling it", error, List.of());
         if (failure != error) {
             fault.addSuppressed(failure);
         }
@@ -311,12 +307,13 @@ public final class RecordFaults {
         LOG.warn("task {} at {}: {}", at.taskId(), overrunAt, overrun);
     }
 
-    private void drop(FaultKind kind, FaultContext at, Exception error, List<ProducerRecord<byte[], byte[]>> letters) {
-        letters.forEach(letter -> write(kind, at, error, letter));
+    private void drop(
+            FaultKind kind, FaultContext at, Exception error, List<ProducerRecord<byte[], byte[]>> deadLetters) {
+        deadLetters.forEach(deadLetter -> write(kind, at, error, deadLetter));
         counts = counts.plusDropped(kind);
         if (counts.dropped(kind) % DROPS_PER_LINE == 1) {
             LOG.warn(
-                    "task {} goes on without a record, as {} says, dropped={} (one line for {}): {}: {}",
+                    "task {} skips a record as decided by {}, dropped={} (logged once in {}): {}: {}",
                     at.taskId(),
                     kind.setting(),
                     counts.dropped(kind),
@@ -332,32 +329,32 @@ public final class RecordFaults {
     }
 
     /** Writes the dead letter of a late record into the transaction. Fails the task if it is refused. */
-    public void writeLate(FaultContext at, ProducerRecord<byte[], byte[]> letter) {
-        write(FaultKind.PROCESSING, at, new StreamsException("the record is late, see late.records.topic"), letter);
+    public void writeLate(FaultContext at, ProducerRecord<byte[], byte[]> deadLetter) {
+        write(FaultKind.PROCESSING, at, new StreamsException("the record is late, see late.records.topic"), deadLetter);
     }
 
     /** A dead letter is never lost: if it cannot be written, the record may not be dropped. */
-    private void write(FaultKind kind, FaultContext at, Exception error, ProducerRecord<byte[], byte[]> letter) {
+    private void write(FaultKind kind, FaultContext at, Exception error, ProducerRecord<byte[], byte[]> deadLetter) {
         if (held.isHolding()) {
-            Header[] headers = HeldOutput.copy(letter.headers().toArray());
+            Header[] headers = HeldOutput.copy(deadLetter.headers().toArray());
             ProducerRecord<byte[], byte[]> copy = new ProducerRecord<>(
-                    letter.topic(),
-                    letter.partition(),
-                    letter.timestamp(),
-                    HeldOutput.copy(letter.key()),
-                    HeldOutput.copy(letter.value()),
+                    deadLetter.topic(),
+                    deadLetter.partition(),
+                    deadLetter.timestamp(),
+                    HeldOutput.copy(deadLetter.key()),
+                    HeldOutput.copy(deadLetter.value()),
                     List.of(headers));
             held.add(
                     () -> write(kind, at, error, copy),
                     RecordBytes.of(copy.key(), copy.value(), headers) + RecordBytes.of(at.raw()));
             return;
         }
-        KafkaException refusal = send(letter, at.timestamp());
+        KafkaException refusal = send(deadLetter, at.timestamp());
         if (refusal != null) {
             RecordFault fault = fail(
                     kind,
                     at,
-                    "its dead letter for topic " + letter.topic() + " cannot be written: " + refusal
+                    "its dead letter for topic " + deadLetter.topic() + " cannot be written: " + refusal
                             + "; it was to be dropped because of " + error + ", by " + handlers.describe(kind),
                     error,
                     List.of());
@@ -371,31 +368,31 @@ public final class RecordFaults {
      *
      * @throws StreamsException if one is rejected
      */
-    public void write(List<ProducerRecord<byte[], byte[]>> letters) {
-        for (ProducerRecord<byte[], byte[]> letter : letters) {
-            KafkaException refusal = send(letter, 0);
+    public void write(List<ProducerRecord<byte[], byte[]>> deadLetters) {
+        for (ProducerRecord<byte[], byte[]> deadLetter : deadLetters) {
+            KafkaException refusal = send(deadLetter, 0);
             if (refusal != null) {
                 throw new StreamsException(
-                        "a dead letter for topic " + letter.topic() + " is refused: " + refusal, refusal);
+                        "a dead letter for topic " + deadLetter.topic() + " is refused: " + refusal, refusal);
             }
         }
     }
 
-    private @Nullable KafkaException send(ProducerRecord<byte[], byte[]> letter, long timestampByDefault) {
-        Long timestamp = letter.timestamp();
-        KafkaException refusal = sendAt(letter, timestamp == null ? Math.max(0, timestampByDefault) : timestamp);
+    private @Nullable KafkaException send(ProducerRecord<byte[], byte[]> deadLetter, long defaultTimestamp) {
+        Long timestamp = deadLetter.timestamp();
+        KafkaException refusal = sendAt(deadLetter, timestamp == null ? Math.max(0, defaultTimestamp) : timestamp);
         // A dead letter inherits its record's timestamp, which may be the very reason for it.
-        return refusal instanceof InvalidTimestampException ? sendAt(letter, clock.nowMs()) : refusal;
+        return refusal instanceof InvalidTimestampException ? sendAt(deadLetter, clock.nowMs()) : refusal;
     }
 
-    private @Nullable KafkaException sendAt(ProducerRecord<byte[], byte[]> letter, long timestamp) {
+    private @Nullable KafkaException sendAt(ProducerRecord<byte[], byte[]> deadLetter, long timestamp) {
         return output.send(
-                letter.topic(),
-                letter.partition(),
+                deadLetter.topic(),
+                deadLetter.partition(),
                 timestamp,
-                letter.key(),
-                letter.value(),
-                letter.headers().toArray());
+                deadLetter.key(),
+                deadLetter.value(),
+                deadLetter.headers().toArray());
     }
 
     private RecordFault fail(
@@ -403,28 +400,28 @@ public final class RecordFaults {
             FaultContext at,
             String reason,
             Exception error,
-            List<ProducerRecord<byte[], byte[]>> letters) {
+            List<ProducerRecord<byte[], byte[]>> deadLetters) {
         counts = counts.plusFailed(kind);
         failuresInARow++;
-        RecordFault fault = new RecordFault(reason, at.describe(), error, identified(letters));
+        RecordFault fault = new RecordFault(reason, at.describe(), error, withAttempt(deadLetters));
         fatal = fault;
         return fault;
     }
 
-    private List<ProducerRecord<byte[], byte[]>> identified(List<ProducerRecord<byte[], byte[]>> letters) {
-        List<ProducerRecord<byte[], byte[]>> identified = new ArrayList<>();
-        for (ProducerRecord<byte[], byte[]> letter : letters) {
+    private List<ProducerRecord<byte[], byte[]>> withAttempt(List<ProducerRecord<byte[], byte[]>> deadLetters) {
+        List<ProducerRecord<byte[], byte[]>> withAttempt = new ArrayList<>();
+        for (ProducerRecord<byte[], byte[]> deadLetter : deadLetters) {
             ProducerRecord<byte[], byte[]> copy = new ProducerRecord<>(
-                    letter.topic(),
-                    letter.partition(),
-                    letter.timestamp(),
-                    letter.key(),
-                    letter.value(),
-                    letter.headers());
+                    deadLetter.topic(),
+                    deadLetter.partition(),
+                    deadLetter.timestamp(),
+                    deadLetter.key(),
+                    deadLetter.value(),
+                    deadLetter.headers());
             copy.headers().add(ATTEMPT_HEADER, Integer.toString(failuresInARow).getBytes(UTF_8));
-            identified.add(copy);
+            withAttempt.add(copy);
         }
-        return identified;
+        return withAttempt;
     }
 
     /**

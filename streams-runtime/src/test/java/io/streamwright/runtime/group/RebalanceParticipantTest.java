@@ -141,7 +141,7 @@ final class RebalanceParticipantTest {
         }
 
         @Override
-        public int wantedWorkers() {
+        public int targetWorkers() {
             return 1;
         }
 

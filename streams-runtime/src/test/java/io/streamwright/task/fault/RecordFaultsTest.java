@@ -260,13 +260,13 @@ class RecordFaultsTest {
 
         int attempt = 1;
         while (attempt <= RecordFaults.MAX_RETRIES) {
-            assertThat(faults.isTriedAgain(AT, OUTGOING, "a record", refusal, attempt))
+            assertThat(faults.shouldRetry(AT, OUTGOING, "a record", refusal, attempt))
                     .isTrue();
             attempt++;
         }
         int last = attempt;
 
-        assertThat(failureOf(() -> faults.isTriedAgain(AT, OUTGOING, "a record", refusal, last)))
+        assertThat(failureOf(() -> faults.shouldRetry(AT, OUTGOING, "a record", refusal, last)))
                 .hasMessageContaining("no topic")
                 .hasMessageContaining("tried " + last + " times");
         assertThat(faults.counts().failed(FaultKind.PRODUCTION)).isEqualTo(1);
@@ -277,7 +277,7 @@ class RecordFaultsTest {
         RecordFaults faults = production(ProductionExceptionHandler.Response.retry());
 
         assertThat(failureOf(
-                        () -> faults.isTriedAgain(AT, OUTGOING, "a record", new RecordTooLargeException("2 MB"), 1)))
+                        () -> faults.shouldRetry(AT, OUTGOING, "a record", new RecordTooLargeException("2 MB"), 1)))
                 .hasMessageContaining("2 MB")
                 .hasMessageContaining("not tried again");
     }
@@ -286,7 +286,7 @@ class RecordFaultsTest {
     void refusalThatIsResumed_isDropped() {
         RecordFaults faults = production(ProductionExceptionHandler.Response.resume());
 
-        assertThat(faults.isTriedAgain(AT, OUTGOING, "a record", new RecordTooLargeException("2 MB"), 1))
+        assertThat(faults.shouldRetry(AT, OUTGOING, "a record", new RecordTooLargeException("2 MB"), 1))
                 .isFalse();
         assertThat(faults.counts().dropped(FaultKind.PRODUCTION)).isEqualTo(1);
     }
@@ -318,7 +318,7 @@ class RecordFaultsTest {
         assertThatThrownBy(() -> faults.unprocessed(AT, null, new IllegalStateException("wrapped", own)))
                 .isInstanceOfSatisfying(LogCallFailedException.class, raised -> {
                     assertThat(raised.failure()).isSameAs(own);
-                    assertThat(raised.isByTheProgram()).isTrue();
+                    assertThat(raised.isFromUserCode()).isTrue();
                 });
         assertThat(asked).hasValue(0);
         faults.check();
