@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,18 @@ public final class SteppedApp {
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
     public SteppedApp(Topology topology, StreamsConfig config, LogClient log, Path stateDirectory, Clock clock) {
-        this.blueprint = topology.blueprint(config);
+        this(topology, config, log, stateDirectory, clock, UnaryOperator.identity());
+    }
+
+    /** Creates an application that runs an adapted version of the topology. */
+    public SteppedApp(
+            Topology topology,
+            StreamsConfig config,
+            LogClient log,
+            Path stateDirectory,
+            Clock clock,
+            UnaryOperator<Blueprint> adapt) {
+        this.blueprint = adapt.apply(topology.blueprint(config));
         this.config = topology.settings(config);
         this.settings = deterministic(RuntimeSettings.of(this.config), stateDirectory);
         this.log = log;
@@ -118,7 +130,7 @@ public final class SteppedApp {
             var definitions = new TaskDefinitions(services, log.topics());
             var engine = new Engine(services, definitions, log, topics, () -> plan, membership, null, cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
-            var worker = new Worker(settings.applicationId(), plan.tasks(), engine);
+            var worker = new Worker(Thread.currentThread().getName(), plan.tasks(), engine);
             cleanup.add(worker::close);
             worker.start();
             running = new Running(engine, worker);

@@ -1,6 +1,5 @@
 package io.streamwright.runtime;
 
-import io.streamwright.CloseOptions;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsException;
@@ -25,6 +24,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     private final AppMetrics metrics;
     private final StatusBoard board = new StatusBoard();
     private final Cleanup cleanup = new Cleanup();
-    private final Clock clock = Clock.system();
+    private final Clock clock;
     // Volatile: may be set and read by any thread.
     private volatile @Nullable TransactionErrorHandler transactionHandler;
     private volatile boolean remainsInGroup;
@@ -100,7 +100,22 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
     public StreamsApp(Topology topology, StreamsConfig config, LogProvider logProvider) {
+        this(topology, config, logProvider, Clock.system());
+    }
+
+    /** Creates an application that reads wall-clock time from {@code time}. Timeouts use the system's clock. */
+    public StreamsApp(Topology topology, Properties props, Time time) {
+        this(topology, new StreamsConfig(props), time);
+    }
+
+    /** Creates an application that reads wall-clock time from {@code time}. Timeouts use the system's clock. */
+    public StreamsApp(Topology topology, StreamsConfig config, Time time) {
+        this(topology, config, Logs.installed(), new WallClock(time));
+    }
+
+    private StreamsApp(Topology topology, StreamsConfig config, LogProvider logProvider, Clock clock) {
         super(topology.blueprint(config), config);
+        this.clock = clock;
         this.blueprint = topology.blueprint(config);
         this.config = topology.settings(config);
         this.logProvider = logProvider;
@@ -143,6 +158,28 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     @Override
     public State state() {
         return lifecycle.state();
+    }
+
+    /** Returns whether tasks run or are about to. */
+    protected boolean isRunningOrRebalancing() {
+        return state().isRunningOrRebalancing();
+    }
+
+    /** Returns whether the application is closing or closed. */
+    protected boolean hasStartedOrFinishedShuttingDown() {
+        return state().hasStartedOrFinishedShuttingDown();
+    }
+
+    /** Throws an {@link IllegalStateException} unless the application is running or rebalancing. */
+    protected void validateIsRunningOrRebalancing() {
+        if (!isRunningOrRebalancing()) {
+            throw notRunning();
+        }
+    }
+
+    private IllegalStateException notRunning() {
+        return new IllegalStateException(
+                "application " + settings.applicationId() + " does not run; its state is " + state());
     }
 
     @Override
@@ -242,10 +279,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws IllegalStateException if the application is not running
      */
     public AppProgress progress() {
-        return running()
-                .orElseThrow(() -> new IllegalStateException(
-                        "application " + settings.applicationId() + " does not run; its state is " + state()))
-                .progress();
+        return running().orElseThrow(this::notRunning).progress();
     }
 
     /**
@@ -317,18 +351,31 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     /**
      * Like {@link #close(Duration)}, but waits indefinitely if the options have no timeout. The tasks are reassigned
-     * immediately unless the instance {@linkplain CloseOptions.GroupMembershipOperation#REMAIN_IN_GROUP remains in the
+     * immediately unless the instance {@linkplain io.streamwright.CloseOptions.GroupMembershipOperation#REMAIN_IN_GROUP remains in the
      * group} for a quick restart. That option has no effect on the embedded log.
      *
      * @return whether the shutdown has completed
      * @throws IllegalArgumentException if the timeout is negative
      */
-    public boolean close(CloseOptions options) {
+    public boolean close(io.streamwright.CloseOptions options) {
         var request = new CloseRequest(options);
         if (request.remainsInGroup()) {
             remainsInGroup = true;
         }
         return close(request.maxWait());
+    }
+
+    /**
+     * Closes the application, and returns whether the shutdown has completed.
+     *
+     * @deprecated use {@link #close(io.streamwright.CloseOptions)}
+     */
+    @Deprecated
+    public boolean close(CloseOptions options) {
+        if (!options.leaveGroup) {
+            remainsInGroup = true;
+        }
+        return close(options.timeout);
     }
 
     /**
@@ -414,9 +461,46 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         void onChange(State newState, State oldState);
     }
 
-    /** Exposes the protected fields of {@link CloseOptions}. */
-    private static final class CloseRequest extends CloseOptions {
-        CloseRequest(CloseOptions options) {
+    /**
+     * The options of a close. By default it waits indefinitely, and the instance remains in the group.
+     *
+     * @deprecated use {@link io.streamwright.CloseOptions}
+     */
+    @Deprecated
+    public static class CloseOptions {
+        private Duration timeout = FOREVER;
+        private boolean leaveGroup;
+
+        /** Sets the maximum wait. */
+        @Deprecated
+        public CloseOptions timeout(Duration timeout) {
+            this.timeout = timeout;
+            return this;
+        }
+
+        /** Sets whether the instance leaves the group, so that its tasks are reassigned immediately. */
+        @Deprecated
+        public CloseOptions leaveGroup(boolean leaveGroup) {
+            this.leaveGroup = leaveGroup;
+            return this;
+        }
+    }
+
+    private record WallClock(Time time) implements Clock {
+        @Override
+        public long nowMs() {
+            return time.milliseconds();
+        }
+
+        @Override
+        public long nanoTime() {
+            return Clock.system().nanoTime();
+        }
+    }
+
+    /** Exposes the protected fields of {@link io.streamwright.CloseOptions}. */
+    private static final class CloseRequest extends io.streamwright.CloseOptions {
+        CloseRequest(io.streamwright.CloseOptions options) {
             super(options);
         }
 

@@ -16,6 +16,7 @@ public final class TaskFailure extends StreamsException {
 
     TaskFailure(TaskId task, String where, Throwable error) {
         super(message(task, where, error), cause(error));
+        setTaskId(task);
         if (error instanceof RecordFault fault) {
             deadLetters = fault.deadLetters();
             Arrays.stream(fault.getSuppressed()).forEach(this::addSuppressed);

@@ -32,6 +32,7 @@ final class KafkaVocabularyTest {
             "org.apache.kafka.common.header.internals.RecordHeader",
             "org.apache.kafka.common.header.internals.RecordHeaders", // the only Headers there are
             "org.apache.kafka.common.record.TimestampType",
+            "org.apache.kafka.common.utils.Time",
             "org.apache.kafka.common.utils.Bytes");
 
     @ArchTest

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /** What a program, and who runs it, can read off the metrics. */
 final class MetricsTest {
-    private static final Map<String, String> TASK = Map.of("task-id", "0_0", "thread-id", "app");
+    private static final Map<String, String> TASK =
+            Map.of("task-id", "0_0", "thread-id", Thread.currentThread().getName());
 
     @Test
     void lateRecordsAndThoseWithoutKey_areCountedAsDropped() {
@@ -45,7 +46,10 @@ final class MetricsTest {
 
             assertThat(value(driver, "dropped-records-total", TASK)).isEqualTo(2.0);
             assertThat(value(driver, "process-total", TASK)).isEqualTo(4.0);
-            assertThat(value(driver, "process-total", Map.of("thread-id", "app")))
+            assertThat(value(
+                            driver,
+                            "process-total",
+                            Map.of("thread-id", Thread.currentThread().getName())))
                     .isEqualTo(4.0);
             assertThat(value(driver, "commit-total", TASK)).isEqualTo(4.0);
             assertThat(value(driver, "abort-total", TASK)).isEqualTo(0.0);
