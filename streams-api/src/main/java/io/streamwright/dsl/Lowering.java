@@ -1,11 +1,11 @@
 package io.streamwright.dsl;
 
 import io.streamwright.Topology;
+import io.streamwright.dsl.operator.MergeUpdates;
 import io.streamwright.dsl.operator.SourceTable;
 import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.UpstreamWindows;
-import io.streamwright.dsl.operator.cogroup.MergeUpdates;
 import io.streamwright.dsl.operator.join.JoinSharedTable;
 import io.streamwright.dsl.operator.join.JoinStreamTable;
 import io.streamwright.dsl.operator.join.JoinTables;

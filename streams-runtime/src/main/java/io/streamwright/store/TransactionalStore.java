@@ -11,7 +11,6 @@ import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.CopiedEntries;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
-import io.streamwright.store.recency.Recency;
 import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.store.view.StoreBytes;
 import java.util.LinkedHashMap;

@@ -15,6 +15,7 @@ import static io.streamwright.transaction.TransactionState.REWINDING;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Maps;
 import io.streamwright.errors.TransactionErrorResponse.Action;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.RecordRejectedException;
@@ -23,6 +24,7 @@ import io.streamwright.store.RestoreProcess;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.changelog.ListenerFailedException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -255,7 +257,7 @@ public final class TaskTransaction {
             writer.addOffsets(offsets);
         }
         stores.seal();
-        participant.sealed(Positions.of(offsets));
+        participant.sealed(positions(offsets));
         undecided = offsets;
         workSinceMs = NEVER;
         sendCommit(nowMs);
@@ -324,9 +326,9 @@ public final class TaskTransaction {
 
     /** Makes the sealed transaction the committed state of the stores and the participant. */
     private void apply(Map<TopicPartition, OffsetAndMetadata> offsets, Map<TopicPartition, Long> written) {
-        Map<TopicPartition, Long> positions = Positions.of(offsets);
+        Map<TopicPartition, Long> positions = positions(offsets);
         positions.putAll(written);
-        stores.commit(Positions.of(offsets), positions);
+        stores.commit(positions(offsets), positions);
         committed = offsets;
         recovery.progressed();
         participant.committed();
@@ -445,7 +447,7 @@ public final class TaskTransaction {
     }
 
     private Recovery decide(Throwable error, LogCall call, long nowMs) {
-        Recovery decided = recovery.decide(error, call, Positions.of(committed), nowMs);
+        Recovery decided = recovery.decide(error, call, positions(committed), nowMs);
         counters = counters.failed(decided.category());
         return decided;
     }
@@ -488,7 +490,7 @@ public final class TaskTransaction {
         }
         try {
             resolveUndecided(offsets);
-            stores.view().catchUpTo(Positions.of(offsets));
+            stores.view().catchUpTo(positions(offsets));
             restore = RestoreProcess.start(resources.log(), stores, resources.restoreProgress());
             moveTo(RESTORING);
         } catch (Throwable e) {
@@ -592,5 +594,9 @@ public final class TaskTransaction {
 
     private String describe() {
         return "transaction " + resources.writer().transactionalId();
+    }
+
+    private static Map<TopicPartition, Long> positions(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        return new HashMap<>(Maps.transformValues(offsets, OffsetAndMetadata::offset));
     }
 }

@@ -1,7 +1,7 @@
 package io.streamwright.store.rocksdb;
 
+import io.streamwright.store.committed.RowTime;
 import io.streamwright.store.committed.StoreLayout;
-import io.streamwright.store.expiry.RowTime;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

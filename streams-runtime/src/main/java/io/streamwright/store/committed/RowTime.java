@@ -1,6 +1,5 @@
-package io.streamwright.store.expiry;
+package io.streamwright.store.committed;
 
-import io.streamwright.store.committed.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.kafka.common.utils.Bytes;

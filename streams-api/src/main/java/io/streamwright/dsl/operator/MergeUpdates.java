@@ -1,9 +1,5 @@
-package io.streamwright.dsl.operator.cogroup;
+package io.streamwright.dsl.operator;
 
-import io.streamwright.dsl.operator.Change;
-import io.streamwright.dsl.operator.CogroupUpdate;
-import io.streamwright.dsl.operator.TableRole;
-import io.streamwright.dsl.operator.TableUpdates;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;

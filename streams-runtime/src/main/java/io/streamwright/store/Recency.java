@@ -1,4 +1,4 @@
-package io.streamwright.store.recency;
+package io.streamwright.store;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owner: the worker that owns the task.
  */
-public final class Recency {
+final class Recency {
     private static final long ABSENT = -1;
 
     private final int maxKeys;
@@ -31,7 +31,7 @@ public final class Recency {
     private long nextUse;
 
     /** Creates an empty order with a capacity of {@code maxKeys}, which may be 0. */
-    public Recency(int maxKeys) {
+    Recency(int maxKeys) {
         if (maxKeys < 0) {
             throw new IllegalArgumentException("at most " + maxKeys + " keys: the number cannot be negative");
         }
@@ -39,12 +39,12 @@ public final class Recency {
     }
 
     /** Marks a key as the most recently used, adding it if necessary. */
-    public void use(Bytes key) {
+    void use(Bytes key) {
         move(key, nextUse++);
     }
 
     /** Removes a key. */
-    public void forget(Bytes key) {
+    void forget(Bytes key) {
         move(key, ABSENT);
     }
 
@@ -68,29 +68,29 @@ public final class Recency {
     }
 
     /** Returns the least recently used key if the capacity is exceeded. */
-    public Optional<Bytes> excess() {
+    Optional<Bytes> excess() {
         return keys.size() > maxKeys ? Optional.of(keys.firstEntry().getValue()) : Optional.empty();
     }
 
     /** Makes the open transaction the committing one. */
-    public void seal() {
+    void seal() {
         beforeCommitting = beforeOpen;
         beforeOpen = new HashMap<>();
     }
 
     /** Makes the committing transaction's accesses permanent. */
-    public void committed() {
+    void committed() {
         beforeCommitting = null;
     }
 
     /** Makes all accesses so far permanent, as after a restore. */
-    public void settle() {
+    void settle() {
         beforeOpen = new HashMap<>();
         beforeCommitting = null;
     }
 
     /** Undoes the accesses of the open and committing transactions. */
-    public void rollback() {
+    void rollback() {
         beforeOpen.forEach(this::set);
         if (beforeCommitting != null) {
             beforeCommitting.forEach(this::set);
@@ -99,7 +99,7 @@ public final class Recency {
     }
 
     /** Removes all keys. */
-    public void clear() {
+    void clear() {
         uses.clear();
         keys.clear();
         settle();
