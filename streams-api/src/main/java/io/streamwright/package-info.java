@@ -1,5 +1,5 @@
 /**
- * The entry points of the API: the DSL builder, the topology and the configuration.
+ * Public API: the DSL builder, the topology and the configuration.
  *
  * <p>Runs on the thread that builds the topology. Uses this module's other public packages and {@code
  * io.streamwright.dsl}.

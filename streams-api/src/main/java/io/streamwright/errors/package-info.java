@@ -1,5 +1,5 @@
 /**
- * Exceptions, transaction error categories and error handlers.
+ * Public API: exceptions, transaction error categories and error handlers.
  *
  * <p>Handlers run on the worker thread of the failed task. May use {@code processor} and the root package's setting
  * names.

@@ -1,5 +1,5 @@
 /**
- * The task placement algorithms behind {@code processor.assignment}. Not public API.
+ * Internal: the task placement algorithms behind {@code processor.assignment}.
  *
  * <p>They are deterministic and depend only on their arguments. May use the public API.
  */

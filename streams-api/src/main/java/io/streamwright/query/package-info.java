@@ -1,5 +1,5 @@
 /**
- * Interactive queries and their results, for {@code StreamsApp.query} (KIP-796).
+ * Public API: interactive queries and their results, for {@code StreamsApp.query} (KIP-796).
  *
  * <p>Queries are immutable, and any thread may run them. May use {@code state} and {@code processor}.
  */

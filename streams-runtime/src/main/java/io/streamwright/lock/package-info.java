@@ -1,5 +1,5 @@
 /**
- * Locks a directory against other processes and other users in this process.
+ * Internal: locks a directory against other processes and other users in this process.
  *
  * <p>Thread-safe. Uses no other package of the engine.
  */

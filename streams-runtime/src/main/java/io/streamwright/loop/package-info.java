@@ -1,5 +1,5 @@
 /**
- * Building blocks of event loops: threads, mailboxes, clocks and thread confinement checks.
+ * Internal: building blocks of event loops: threads, mailboxes, clocks and thread confinement checks.
  *
  * <p>The only package that creates threads or reads the system clock. Uses no other package of the engine.
  */

@@ -1,5 +1,5 @@
 /**
- * Application and task metrics, built on the kafka-clients registry.
+ * Internal: application and task metrics, built on the kafka-clients registry.
  *
  * <p>Workers update them once per batch of work, and any thread may read them. May use the public packages and {@code
  * loop}.

@@ -1,5 +1,5 @@
 /**
- * Resets a stopped application's committed offsets, internal topics and local state.
+ * Public API: resets a stopped application's committed offsets, internal topics and local state.
  *
  * <p>Runs on the caller's thread. Uses the log, the configuration, the state directory and the deployment record.
  */

@@ -1,5 +1,5 @@
 /**
- * The state stores of tasks: transactional writes, change logging and restoration.
+ * Internal: the state stores of tasks: transactional writes, change logging and restoration.
  *
  * <p>Run by the worker that owns the task. Disk storage comes from a {@link
  * io.streamwright.store.committed.PersistentStorageProvider}, found with {@link java.util.ServiceLoader}. May use

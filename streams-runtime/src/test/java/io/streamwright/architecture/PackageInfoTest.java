@@ -5,10 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Every package says what it owns, and forbids null where nothing is said. */
 final class PackageInfoTest {
+    private static final Pattern API = Pattern.compile(
+            "io\\.streamwright(\\.(kstream|processor.*|state|query|errors|json|runtime|log|reset|testing))?");
+
+    @Test
+    void everyLibraryPackage_saysFirstWhetherItIsApi() {
+        List<String> mislabelled = SourceTree.main()
+                .filter(SourceFile::isPackageInfo)
+                .filter(file -> file.isIn("streams-api/src") || file.isIn("streams-runtime/src"))
+                .filter(file -> !file.text()
+                        .replaceFirst("^[/*\\s]+", "")
+                        .startsWith(API.matcher(file.packageName()).matches() ? "Public API: " : "Internal: "))
+                .map(SourceFile::packageName)
+                .toList();
+
+        assertThat(mislabelled)
+                .as("packages not labelled 'Public API: ' or 'Internal: '")
+                .isEmpty();
+    }
+
     @Test
     void everyPackage_hasAPackageInfo() {
         Set<String> described = SourceTree.main()

@@ -1,5 +1,5 @@
 /**
- * The DSL operators, implemented as ordinary processors with no dependency on the engine.
+ * Internal: the DSL operators, implemented as ordinary processors with no dependency on the engine.
  *
  * <p>Processors run on their task's thread. May use {@code kstream}, {@code processor}, {@code state} and {@code
  * topology}.

@@ -1,5 +1,5 @@
 /**
- * The logical plan, with one immutable node per DSL operation.
+ * Internal: the logical plan, with one immutable node per DSL operation.
  *
  * <p>Recorded by {@code io.streamwright.dsl} on the thread that builds the topology, then rewritten and lowered. May
  * use {@code dsl.operator}, {@code processor}, {@code state} and {@code topology}.

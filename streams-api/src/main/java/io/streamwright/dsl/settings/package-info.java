@@ -1,5 +1,5 @@
 /**
- * Reads and validates the options of DSL calls, such as names, serdes, stores and partition counts.
+ * Internal: reads and validates the options of DSL calls, such as names, serdes, stores and partition counts.
  *
  * <p>Runs on the thread that builds the topology. May use {@code dsl.operator}, {@code kstream}, {@code processor} and
  * {@code state}.

@@ -1,5 +1,5 @@
 /**
- * Client-side logic that is the same for every log: the order of a writer's calls, and scans of a partition.
+ * Internal: client-side logic that is the same for every log: the order of a writer's calls, and scans of a partition.
  *
  * <p>Run by the calling thread. May use {@code log} and {@code loop}.
  */

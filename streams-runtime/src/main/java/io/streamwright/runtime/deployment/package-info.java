@@ -1,5 +1,6 @@
 /**
- * The deployment check: compares a topology with the state that earlier deployments of the application left on the log.
+ * Internal: the deployment check: compares a topology with the state that earlier deployments of the application left
+ * on the log.
  *
  * <p>Run by the starting thread, and by the membership's thread at the first assignment. May use {@code assign} and {@code log}.
  */

@@ -1,5 +1,5 @@
 /**
- * An instance's participation in rebalances.
+ * Internal: an instance's participation in rebalances.
  *
  * <p>Runs on the membership thread. May use {@code assign} and {@code log}, but not the workers.
  */

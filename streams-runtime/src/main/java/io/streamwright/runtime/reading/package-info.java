@@ -1,5 +1,5 @@
 /**
- * Shared parts of the threads that read the log: the run loop, its supervisor and retries.
+ * Internal: shared parts of the threads that read the log: the run loop, its supervisor and retries.
  *
  * <p>Runs on the reading thread. May use {@code transaction} and {@code log}.
  */

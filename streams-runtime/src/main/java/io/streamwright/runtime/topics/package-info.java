@@ -1,5 +1,5 @@
 /**
- * Looks up, creates and watches an application's topics, and purges its repartition topics.
+ * Internal: looks up, creates and watches an application's topics, and purges its repartition topics.
  *
  * <p>Runs on the starting thread, the workers and the topic watcher's thread. May use {@code assign} and {@code log}.
  */

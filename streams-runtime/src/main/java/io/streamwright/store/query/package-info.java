@@ -1,5 +1,5 @@
 /**
- * Executes the queries of the {@code query} package against stores, for processors and external callers.
+ * Internal: executes the queries of the {@code query} package against stores, for processors and external callers.
  *
  * <p>Runs on the calling thread. May use the public packages.
  */

@@ -1,5 +1,5 @@
 /**
- * The key formats and retention rules of window and session stores.
+ * Internal: the key formats and retention rules of window and session stores.
  *
  * <p>Contains only immutable types. May use {@code store.committed} and the public packages.
  */

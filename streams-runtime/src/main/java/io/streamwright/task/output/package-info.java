@@ -1,5 +1,5 @@
 /**
- * A task's output: topic lookup, partitioning and appending to the transaction.
+ * Internal: a task's output: topic lookup, partitioning and appending to the transaction.
  *
  * <p>Runs on the thread of the worker that owns the task. May use {@code transaction}, {@code log} and the API.
  * Independent of the processor graph and the exception handlers.

@@ -1,5 +1,5 @@
 /**
- * Event time: operator clocks, watermarks across repartition topics, and emissions that span transactions.
+ * Internal: event time: operator clocks, watermarks across repartition topics, and emissions that span transactions.
  *
  * <p>A task commits its {@code OutputProgress} with its offsets. The instance's {@code UpstreamMonitor} reads that, and
  * each downstream task derives an {@code InputWatermark}. It reaches the {@code OperatorClocks} as two numbers:

@@ -1,5 +1,5 @@
 /**
- * The deduplication operator.
+ * Internal: the deduplication operator.
  *
  * <p>Processors run on their task's thread. May use {@code dsl.operator}, the public packages and {@code topology}.
  */

@@ -1,5 +1,5 @@
 /**
- * The processors and wire formats of foreign-key table joins.
+ * Internal: the processors and wire formats of foreign-key table joins.
  *
  * <p>A left row's subscription travels through a topic to the task that owns the right row, and is stored there. That
  * task responds through a second topic, both immediately and whenever the right row changes. A response carries the

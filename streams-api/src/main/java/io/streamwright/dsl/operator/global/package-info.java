@@ -1,5 +1,5 @@
 /**
- * The processors that update a global table and join a stream with it.
+ * Internal: the processors that update a global table and join a stream with it.
  *
  * <p>Updates run on the global thread, and joins on their task's thread. May use {@code dsl.operator} and its
  * dependencies.

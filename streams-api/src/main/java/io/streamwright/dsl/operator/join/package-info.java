@@ -1,5 +1,5 @@
 /**
- * Primary-key table-table joins, stream-table joins, and their table lookups.
+ * Internal: primary-key table-table joins, stream-table joins, and their table lookups.
  *
  * <p>Processors run on their task's thread. May use {@code dsl.operator} and its dependencies.
  */

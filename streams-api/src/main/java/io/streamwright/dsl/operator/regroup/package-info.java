@@ -1,5 +1,5 @@
 /**
- * The processor of {@code KTable.groupBy}, and the repartition format that carries old and new values.
+ * Internal: the processor of {@code KTable.groupBy}, and the repartition format that carries old and new values.
  *
  * <p>Processors run on their task's thread. May use {@code dsl.operator} and its dependencies.
  */

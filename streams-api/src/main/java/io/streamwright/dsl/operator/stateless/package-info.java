@@ -1,5 +1,5 @@
 /**
- * The stateless stream operators.
+ * Internal: the stateless stream operators.
  *
  * <p>Processors run on their task's thread. May use {@code kstream} and {@code processor}.
  */

@@ -1,6 +1,6 @@
 /**
- * Stream-stream joins. Each side has a window store, and unmatched records are also kept in a shared store until their
- * window closes.
+ * Internal: stream-stream joins. Each side has a window store, and unmatched records are also kept in a shared store
+ * until their window closes.
  *
  * <p>Processors run on their task's thread. May use {@code dsl.operator}, the join types of {@code dsl.operator.join}
  * and the stream time of {@code dsl.operator.window}.

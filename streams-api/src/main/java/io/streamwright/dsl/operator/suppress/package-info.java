@@ -1,5 +1,5 @@
 /**
- * The {@code KTable.suppress} operator.
+ * Internal: the {@code KTable.suppress} operator.
  *
  * <p>Processors run on their task's thread. May use {@code dsl.operator}, the public packages and {@code topology}.
  */

@@ -1,5 +1,5 @@
 /**
- * The {@code KTable.transformValues} operator and its transformer context.
+ * Internal: the {@code KTable.transformValues} operator and its transformer context.
  *
  * <p>Processors run on their task's thread. May use {@code dsl.operator} and its dependencies.
  */

@@ -1,5 +1,5 @@
 /**
- * Operators on windows.
+ * Internal: operators on windows.
  *
  * <p>Processors run on the worker of their task. May use {@code dsl.operator}, the public packages and {@code topology}.
  */

@@ -1,4 +1,6 @@
-/** The built-in task assignors (KIP-924). Called by one thread at a time. May use {@code placement}. */
+/**
+ * Public API: the built-in task assignors (KIP-924). Called by one thread at a time. May use {@code placement}.
+ */
 @NullMarked
 package io.streamwright.processor.assignment.assignors;
 

@@ -1,6 +1,6 @@
 /**
- * Types shared by the embedded log's state machines: producer identities, transaction keys, participants, markers and
- * decisions.
+ * Internal: types shared by the embedded log's state machines: producer identities, transaction keys, participants,
+ * markers and decisions.
  *
  * <p>Pure data without threads, clocks, I/O or randomness. Uses no other package of the engine.
  */

@@ -1,5 +1,5 @@
 /**
- * Diagnoses connection, authentication and ACL failures, and tells the user what to change.
+ * Internal: diagnoses connection, authentication and ACL failures, and tells the user what to change.
  *
  * <p>Runs on the calling thread. May use {@code loop}.
  */
