@@ -62,7 +62,7 @@
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
                     <execution>
-                        <id>test-programs</id>
+                        <id>test-fixtures</id>
                         <goals>
                             <goal>test-jar</goal>
                         </goals>
@@ -70,8 +70,52 @@
                             <!-- Also without tests, as the runtime refers to it in any case. -->
                             <skip>false</skip>
                             <includes>
-                                <include>io/streamwright/dsl/program/**</include>
+                                <include>io/streamwright/dsl/fixture/**</include>
                             </includes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <!-- Ports each fixture to Kafka Streams as Kafka<Name>, so that both libraries run the same code. -->
+            <plugin>
+                <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>port-to-kafka-streams</id>
+                        <phase>generate-test-sources</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${maven.test.skip}</skip>
+                            <target>
+                                <copy todir="${project.build.directory}/generated-test-sources/kafka-streams" encoding="UTF-8">
+                                    <fileset dir="${project.build.testSourceDirectory}"
+                                             includes="**/fixture/*Topologies.java,**/fixture/RecordingStores.java"/>
+                                    <regexpmapper from="(.*)/(.*)" to="\1/Kafka\2" handledirsep="true"/>
+                                    <filterchain>
+                                        <tokenfilter>
+                                            <replaceregex pattern="\b(([A-Z]\w*)?Topologies|RecordingStores)\b" replace="Kafka\1" flags="g"/>
+                                            <replaceregex pattern="io\.streamwright\.(?!dsl)" replace="org.apache.kafka.streams."/>
+                                            <replacestring from="kstream.SessionWindow;" to="kstream.internals.SessionWindow;"/>
+                                        </tokenfilter>
+                                    </filterchain>
+                                </copy>
+                            </target>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-testCompile</id>
+                        <configuration>
+                            <compileSourceRoots>
+                                <root>${project.build.testSourceDirectory}</root>
+                                <root>${project.build.directory}/generated-test-sources/kafka-streams</root>
+                            </compileSourceRoots>
                         </configuration>
                     </execution>
                 </executions>

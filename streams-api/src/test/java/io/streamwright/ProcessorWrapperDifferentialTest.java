@@ -3,8 +3,8 @@ package io.streamwright;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.dsl.program.KafkaPrograms;
-import io.streamwright.dsl.program.Programs;
+import io.streamwright.dsl.fixture.KafkaTopologies;
+import io.streamwright.dsl.fixture.Topologies;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.kstream.Named;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ProcessorWrapperDifferentialTest {
 
     static Stream<Arguments> programs() {
-        return Programs.all().keySet().stream()
+        return Topologies.all().keySet().stream()
                 .flatMap(name -> Stream.of("none", "all").map(optimization -> Arguments.of(name, optimization)));
     }
 
@@ -41,10 +41,10 @@ final class ProcessorWrapperDifferentialTest {
         Properties settings = new Properties();
         settings.put(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, optimization);
         StreamsBuilder ours = new StreamsBuilder(RecordingWrapper.config(RecordingWrapper.class, settings));
-        Programs.all().get(program).accept(ours);
+        Topologies.all().get(program).accept(ours);
         org.apache.kafka.streams.StreamsBuilder theirs =
                 new org.apache.kafka.streams.StreamsBuilder(KafkaRecordingWrapper.config(settings));
-        KafkaPrograms.all().get(program).accept(theirs);
+        KafkaTopologies.all().get(program).accept(theirs);
         // when
         ours.build(settings);
         theirs.build(settings);

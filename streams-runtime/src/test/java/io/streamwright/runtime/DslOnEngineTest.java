@@ -3,11 +3,11 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
-import io.streamwright.dsl.program.CogroupPrograms;
-import io.streamwright.dsl.program.GlobalPrograms;
-import io.streamwright.dsl.program.KafkaPrograms;
-import io.streamwright.dsl.program.Programs;
-import io.streamwright.dsl.program.StreamJoinPrograms;
+import io.streamwright.dsl.fixture.CogroupTopologies;
+import io.streamwright.dsl.fixture.GlobalTopologies;
+import io.streamwright.dsl.fixture.KafkaTopologies;
+import io.streamwright.dsl.fixture.Topologies;
+import io.streamwright.dsl.fixture.StreamJoinTopologies;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -53,7 +53,7 @@ final class DslOnEngineTest {
     private Path directory;
 
     /** A record meets the row of a global table that is there when it comes, which here is a matter of chance. */
-    private static final Set<String> NOT_IN_TIME = GlobalPrograms.all().keySet();
+    private static final Set<String> NOT_IN_TIME = GlobalTopologies.all().keySet();
 
     /** They differ on purpose with the input of this test (docs/porting.md): {@code DriverDifferentialTest} compares them. */
     private static final Set<String> DIFFER_ON_PURPOSE = Set.of(
@@ -69,14 +69,14 @@ final class DslOnEngineTest {
      * repartition topic: {@code DriverDifferentialTest} compares these programs, with records that come one by one.
      */
     private static boolean isOrderedByChance(String name) {
-        return (CogroupPrograms.all().containsKey(name)
-                        || StreamJoinPrograms.all().containsKey(name))
+        return (CogroupTopologies.all().containsKey(name)
+                        || StreamJoinTopologies.all().containsKey(name))
                 && theirProgram(name).describe().toString().contains("-repartition");
     }
 
     private static org.apache.kafka.streams.Topology theirProgram(String name) {
         org.apache.kafka.streams.StreamsBuilder builder = new org.apache.kafka.streams.StreamsBuilder();
-        KafkaPrograms.all().get(name).accept(builder);
+        KafkaTopologies.all().get(name).accept(builder);
         return builder.build();
     }
 
@@ -86,7 +86,7 @@ final class DslOnEngineTest {
     }
 
     static Stream<String> programs() {
-        return Programs.all().keySet().stream()
+        return Topologies.all().keySet().stream()
                 .filter(name -> !LEFT_OUT.contains(name) && !NOT_IN_TIME.contains(name))
                 .filter(name -> !DIFFER_ON_PURPOSE.contains(name) && !isOrderedByChance(name));
     }
@@ -172,7 +172,7 @@ final class DslOnEngineTest {
             String name, List<ProducerRecord<String, String>> input, Set<String> outputs, String cacheBytes)
             throws InterruptedException {
         StreamsBuilder builder = new StreamsBuilder();
-        Programs.all().get(name).accept(builder);
+        Topologies.all().get(name).accept(builder);
         try (AppHarness harness = new AppHarness(directory.resolve("ours"))) {
             for (String topic : List.of("in1", "in2", "in3")) {
                 harness.createTopic(topic, 1);
@@ -223,7 +223,7 @@ final class DslOnEngineTest {
         // they look for closed windows once in a second of the wall clock, unless told otherwise
         settings.setProperty("__emit.interval.ms.kstreams.windowed.aggregation__", "0");
         org.apache.kafka.streams.StreamsBuilder builder = new org.apache.kafka.streams.StreamsBuilder();
-        KafkaPrograms.all().get(name).accept(builder);
+        KafkaTopologies.all().get(name).accept(builder);
         Map<String, List<Row>> result = new TreeMap<>();
         try (TopologyTestDriver driver = new TopologyTestDriver(builder.build(), settings)) {
             for (ProducerRecord<String, String> record : input) {

@@ -1,9 +1,9 @@
 package io.streamwright.testing;
 
 import io.streamwright.StreamsBuilder;
-import io.streamwright.dsl.program.KafkaPrograms;
-import io.streamwright.dsl.program.Programs;
-import io.streamwright.dsl.program.StreamJoinPrograms;
+import io.streamwright.dsl.fixture.KafkaTopologies;
+import io.streamwright.dsl.fixture.Topologies;
+import io.streamwright.dsl.fixture.StreamJoinTopologies;
 import io.streamwright.store.buffer.BufferFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,7 +47,7 @@ final class DriverComparison {
      * Results of records without a match have no headers here, and those of other records in Kafka Streams, where they may also come
      * later: so neither headers nor the order count.
      */
-    private static final Set<String> UNMATCHED = StreamJoinPrograms.all().keySet().stream()
+    private static final Set<String> UNMATCHED = StreamJoinTopologies.all().keySet().stream()
             .filter(name -> name.contains("left") || name.contains("outer") || name.contains("stream joins "))
             .collect(Collectors.toSet());
 
@@ -65,14 +65,14 @@ final class DriverComparison {
     private String format = "DEFAULT";
     private boolean evictsAndCrashes;
 
-    /** For a program of {@link Programs}. */
+    /** For a program of {@link Topologies}. */
     DriverComparison(String program, Path directory, String cacheBytes, String optimization) {
-        this.ours = Programs.all().get(program);
-        this.theirs = KafkaPrograms.all().get(program);
+        this.ours = Topologies.all().get(program);
+        this.theirs = KafkaTopologies.all().get(program);
         this.directory = directory;
         this.cacheBytes = cacheBytes;
         this.optimization = optimization;
-        this.isOfStreamJoins = StreamJoinPrograms.all().containsKey(program);
+        this.isOfStreamJoins = StreamJoinTopologies.all().containsKey(program);
         this.isExact = !UNMATCHED.contains(program);
     }
 

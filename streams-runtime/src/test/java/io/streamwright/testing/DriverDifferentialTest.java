@@ -3,13 +3,13 @@ package io.streamwright.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
-import io.streamwright.dsl.program.CogroupPrograms;
-import io.streamwright.dsl.program.ForeignKeyPrograms;
-import io.streamwright.dsl.program.Programs;
-import io.streamwright.dsl.program.SessionPrograms;
-import io.streamwright.dsl.program.StreamJoinPrograms;
-import io.streamwright.dsl.program.SuppressPrograms;
-import io.streamwright.dsl.program.WindowPrograms;
+import io.streamwright.dsl.fixture.CogroupTopologies;
+import io.streamwright.dsl.fixture.ForeignKeyTopologies;
+import io.streamwright.dsl.fixture.Topologies;
+import io.streamwright.dsl.fixture.SessionTopologies;
+import io.streamwright.dsl.fixture.StreamJoinTopologies;
+import io.streamwright.dsl.fixture.SuppressTopologies;
+import io.streamwright.dsl.fixture.WindowTopologies;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.DriverComparison.Seen;
 import io.streamwright.topology.StoreNode;
@@ -62,7 +62,7 @@ final class DriverDifferentialTest {
 
     /** Results differ on purpose in their timestamps where rows are out of order; {@link ForeignKeyJoinDifferentialTest} says how. */
     private static final Set<String> IN_ORDER = Stream.concat(
-                    ForeignKeyPrograms.all().keySet().stream(),
+                    ForeignKeyTopologies.all().keySet().stream(),
                     Stream.of("versioned foreign-key joins", "foreign-key join of transformed tables"))
             .collect(Collectors.toUnmodifiableSet());
 
@@ -74,7 +74,7 @@ final class DriverDifferentialTest {
     private Path directory;
 
     static Stream<String> programs() {
-        return Programs.all().keySet().stream().filter(name -> !LEFT_OUT.contains(name));
+        return Topologies.all().keySet().stream().filter(name -> !LEFT_OUT.contains(name));
     }
 
     /** With caching off, each first aggregate has an old value there, which was never added to a group. */
@@ -93,8 +93,8 @@ final class DriverDifferentialTest {
      * Streams shows windows that its store has let go: so stores below suppressions are not compared.
      */
     static Stream<String> programsWithCaching() {
-        Set<String> windowed = new HashSet<>(WindowPrograms.all().keySet());
-        CogroupPrograms.all().keySet().stream()
+        Set<String> windowed = new HashSet<>(WindowTopologies.all().keySet());
+        CogroupTopologies.all().keySet().stream()
                 .filter(name -> name.contains("windowed"))
                 .forEach(windowed::add);
         return programs().filter(name -> !name.equals("table join of one stream") && !windowed.contains(name));
@@ -130,7 +130,7 @@ final class DriverDifferentialTest {
     static Stream<String> programsWithChangelogs() {
         return programsWithoutCaching().filter(name -> {
             StreamsBuilder builder = new StreamsBuilder();
-            Programs.all().get(name).accept(builder);
+            Topologies.all().get(name).accept(builder);
             Collection<StoreNode> stores =
                     builder.build().graph().blueprint().stores().values();
             return !stores.isEmpty()
@@ -145,7 +145,7 @@ final class DriverDifferentialTest {
     }
 
     static Stream<String> streamJoins() {
-        return StreamJoinPrograms.all().keySet().stream();
+        return StreamJoinTopologies.all().keySet().stream();
     }
 
     @ParameterizedTest(name = "{0}")
@@ -172,7 +172,7 @@ final class DriverDifferentialTest {
         }
         assertThat(seen.records).isEqualTo(expected.records);
         assertThat(seen.changelogs).isEqualTo(expected.changelogs);
-        if (!comparison.isCached() || !SuppressPrograms.all().containsKey(program)) {
+        if (!comparison.isCached() || !SuppressTopologies.all().containsKey(program)) {
             if (RETAINING_WINDOWS.contains(program)) {
                 expected.stores.forEach(
                         (store, rows) -> seen.stores.get(store).keySet().retainAll(rows.keySet()));
@@ -188,9 +188,9 @@ final class DriverDifferentialTest {
      * their time in Kafka Streams alone; and in the end time moves on, so that nothing waits any more.
      */
     private static List<ProducerRecord<String, String>> input(String program) {
-        boolean ofStreamJoins = StreamJoinPrograms.all().containsKey(program);
+        boolean ofStreamJoins = StreamJoinTopologies.all().containsKey(program);
         int lateMs = IN_ORDER.contains(program) ? 1 : 50;
-        boolean withHeaders = !SessionPrograms.all().containsKey(program)
+        boolean withHeaders = !SessionTopologies.all().containsKey(program)
                 && !program.equals("suppressed sessions")
                 && !program.startsWith("windowed cogroup in sessions");
         Random random = new Random(SEED);

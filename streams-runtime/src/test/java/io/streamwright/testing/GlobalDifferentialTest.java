@@ -3,7 +3,7 @@ package io.streamwright.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
-import io.streamwright.dsl.program.Programs;
+import io.streamwright.dsl.fixture.Topologies;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.DriverComparison.Seen;
 import java.io.IOException;
@@ -123,7 +123,7 @@ final class GlobalDifferentialTest {
     private List<String> run(String program, List<ProducerRecord<String, String>> records, List<Blow> blows)
             throws IOException {
         StreamsBuilder builder = new StreamsBuilder();
-        Programs.all().get(program).accept(builder);
+        Topologies.all().get(program).accept(builder);
         List<String> seen = new ArrayList<>();
         try (TopologyTestDriver driver = new TopologyTestDriver(builder.build(), settings(), Instant.EPOCH)) {
             driver.commitByHand();

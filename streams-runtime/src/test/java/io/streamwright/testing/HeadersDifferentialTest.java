@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.dsl.fixture.HeadersStoreTopologies;
+import io.streamwright.dsl.fixture.KafkaHeadersStoreTopologies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -51,8 +53,8 @@ final class HeadersDifferentialTest {
             throws IOException {
         Serde<String> values = values(tagging);
         compare(
-                HeadersStorePrograms.keyValue(inMemory, values),
-                KafkaHeadersStorePrograms.keyValue(inMemory, values),
+                HeadersStoreTopologies.keyValue(inMemory, values),
+                KafkaHeadersStoreTopologies.keyValue(inMemory, values),
                 steps);
     }
 
@@ -61,8 +63,8 @@ final class HeadersDifferentialTest {
             throws IOException {
         Serde<String> values = values(tagging);
         compare(
-                HeadersStorePrograms.windows(inMemory, values),
-                KafkaHeadersStorePrograms.windows(inMemory, values),
+                HeadersStoreTopologies.windows(inMemory, values),
+                KafkaHeadersStoreTopologies.windows(inMemory, values),
                 steps);
     }
 
@@ -71,8 +73,8 @@ final class HeadersDifferentialTest {
             throws IOException {
         Serde<String> values = values(tagging);
         compare(
-                HeadersStorePrograms.sessions(inMemory, values),
-                KafkaHeadersStorePrograms.sessions(inMemory, values),
+                HeadersStoreTopologies.sessions(inMemory, values),
+                KafkaHeadersStoreTopologies.sessions(inMemory, values),
                 steps);
     }
 

@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.dsl.fixture.HeadersStoreTopologies;
+import io.streamwright.dsl.fixture.KafkaHeadersStoreTopologies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -134,17 +136,17 @@ final class HeadersQueryDifferentialTest {
 
     private static Consumer<StreamsBuilder> programs(String kind) {
         return switch (kind) {
-            case "rows" -> HeadersStorePrograms.keyValue(false, Serdes.String());
-            case "windows" -> HeadersStorePrograms.windows(false, Serdes.String());
-            default -> HeadersStorePrograms.sessions(false, Serdes.String());
+            case "rows" -> HeadersStoreTopologies.keyValue(false, Serdes.String());
+            case "windows" -> HeadersStoreTopologies.windows(false, Serdes.String());
+            default -> HeadersStoreTopologies.sessions(false, Serdes.String());
         };
     }
 
     private static Consumer<org.apache.kafka.streams.StreamsBuilder> kafkaPrograms(String kind) {
         return switch (kind) {
-            case "rows" -> KafkaHeadersStorePrograms.keyValue(false, Serdes.String());
-            case "windows" -> KafkaHeadersStorePrograms.windows(false, Serdes.String());
-            default -> KafkaHeadersStorePrograms.sessions(false, Serdes.String());
+            case "rows" -> KafkaHeadersStoreTopologies.keyValue(false, Serdes.String());
+            case "windows" -> KafkaHeadersStoreTopologies.windows(false, Serdes.String());
+            default -> KafkaHeadersStoreTopologies.sessions(false, Serdes.String());
         };
     }
 

@@ -2,7 +2,7 @@ package io.streamwright.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.dsl.program.TransformPrograms;
+import io.streamwright.dsl.fixture.TransformTopologies;
 import io.streamwright.testing.DriverComparison.Seen;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ final class TransformDifferentialTest {
 
     @Provide
     Arbitrary<String> programs() {
-        return Arbitraries.of(TransformPrograms.all().keySet()).filter(name -> !name.equals(FOREIGN_KEYS));
+        return Arbitraries.of(TransformTopologies.all().keySet()).filter(name -> !name.equals(FOREIGN_KEYS));
     }
 
     @Provide

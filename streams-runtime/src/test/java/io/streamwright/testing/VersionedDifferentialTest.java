@@ -2,8 +2,8 @@ package io.streamwright.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.dsl.program.KafkaVersionedPrograms;
-import io.streamwright.dsl.program.VersionedPrograms;
+import io.streamwright.dsl.fixture.KafkaVersionedTopologies;
+import io.streamwright.dsl.fixture.VersionedTopologies;
 import io.streamwright.testing.DriverComparison.Seen;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -112,8 +112,8 @@ final class VersionedDifferentialTest {
         Path directory = Files.createTempDirectory("versioned");
         try {
             DriverComparison comparison = new DriverComparison(
-                    VersionedPrograms.withHistoryOf(RETENTION).get(program),
-                    KafkaVersionedPrograms.withHistoryOf(RETENTION).get(program),
+                    VersionedTopologies.withHistoryOf(RETENTION).get(program),
+                    KafkaVersionedTopologies.withHistoryOf(RETENTION).get(program),
                     directory,
                     cached ? "10485760" : "0");
             List<ProducerRecord<String, String>> records = records(inputs);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
-import io.streamwright.dsl.program.VersionedPrograms;
+import io.streamwright.dsl.fixture.VersionedTopologies;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.kstream.Joined;
 import io.streamwright.kstream.KTable;
@@ -284,7 +284,7 @@ final class VersionedTablesTest {
     }
 
     static Set<String> programs() {
-        return VersionedPrograms.all().keySet();
+        return VersionedTopologies.all().keySet();
     }
 
     @ParameterizedTest(name = "{0}")
@@ -302,7 +302,7 @@ final class VersionedTablesTest {
 
     private List<String> run(String program, int topics, int recordsPerCommit, boolean interrupted) throws IOException {
         StreamsBuilder builder = new StreamsBuilder();
-        VersionedPrograms.withHistoryOf(Duration.ofMillis(40)).get(program).accept(builder);
+        VersionedTopologies.withHistoryOf(Duration.ofMillis(40)).get(program).accept(builder);
         Random random = new Random(topics);
         Random faults = new Random(recordsPerCommit);
         List<String> written = new ArrayList<>();

@@ -1,9 +1,12 @@
 package io.streamwright.testing;
 
+import io.streamwright.dsl.fixture.AggregationSample;
+import io.streamwright.dsl.fixture.KafkaAggregationTopologies;
+import io.streamwright.dsl.fixture.AggregationTopologies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
-import io.streamwright.testing.AggregationSample.Work;
+import io.streamwright.dsl.fixture.AggregationSample.Work;
 import io.streamwright.testing.DriverComparison.Seen;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -104,8 +107,8 @@ final class WindowsOfRecordsDifferentialTest {
             throws IOException {
         compare(
                 sample,
-                AggregationPrograms.sliding(sample),
-                KafkaAggregationPrograms.sliding(sample),
+                AggregationTopologies.sliding(sample),
+                KafkaAggregationTopologies.sliding(sample),
                 records(inputs, sample.work() != Work.FINAL),
                 cached);
     }
@@ -178,8 +181,8 @@ final class WindowsOfRecordsDifferentialTest {
             throws IOException {
         compare(
                 sample,
-                AggregationPrograms.sessions(sample),
-                KafkaAggregationPrograms.sessions(sample),
+                AggregationTopologies.sessions(sample),
+                KafkaAggregationTopologies.sessions(sample),
                 records(inputs, cached && sample.work() != Work.FINAL),
                 cached);
     }

@@ -1,10 +1,12 @@
 package io.streamwright.testing;
 
+import io.streamwright.dsl.fixture.AggregationSample;
+import io.streamwright.dsl.fixture.AggregationTopologies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
-import io.streamwright.testing.AggregationSample.Work;
+import io.streamwright.dsl.fixture.AggregationSample.Work;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -70,15 +72,15 @@ final class WindowsOfRecordsInvarianceTest {
     @Property
     void slidingWindowsThatAreKeptAsLongAsNeeded_loseNothing(
             @ForAll("samples") AggregationSample sample, @ForAll("inputs") List<Input> inputs) throws IOException {
-        assertThat(run(AggregationPrograms.sliding(keptForLong(sample, false)), inputs, false))
-                .isEqualTo(run(AggregationPrograms.sliding(keptForLong(sample, true)), inputs, false));
+        assertThat(run(AggregationTopologies.sliding(keptForLong(sample, false)), inputs, false))
+                .isEqualTo(run(AggregationTopologies.sliding(keptForLong(sample, true)), inputs, false));
     }
 
     @Property
     void slidingWindowsOfAnInterruptedTask_areThoseOfOneThatWasNot(
             @ForAll("samples") AggregationSample sample, @ForAll("inputs") List<Input> inputs) throws IOException {
-        assertThat(run(AggregationPrograms.sliding(sample), inputs, true))
-                .isEqualTo(run(AggregationPrograms.sliding(sample), inputs, false));
+        assertThat(run(AggregationTopologies.sliding(sample), inputs, true))
+                .isEqualTo(run(AggregationTopologies.sliding(sample), inputs, false));
     }
 
     /** Kept for longer, closed sessions go on in those that late records begin; final results are the same. */
@@ -87,15 +89,15 @@ final class WindowsOfRecordsInvarianceTest {
             @ForAll("samples") AggregationSample any, @ForAll("inputs") List<Input> inputs) throws IOException {
         AggregationSample sample =
                 new AggregationSample(Work.FINAL, any.distanceMs(), any.graceMs(), any.inMemory(), false);
-        assertThat(run(AggregationPrograms.sessions(sample), inputs, false))
-                .isEqualTo(run(AggregationPrograms.sessions(keptForLong(sample, true)), inputs, false));
+        assertThat(run(AggregationTopologies.sessions(sample), inputs, false))
+                .isEqualTo(run(AggregationTopologies.sessions(keptForLong(sample, true)), inputs, false));
     }
 
     @Property
     void sessionsOfAnInterruptedTask_areThoseOfOneThatWasNot(
             @ForAll("samples") AggregationSample sample, @ForAll("inputs") List<Input> inputs) throws IOException {
-        assertThat(run(AggregationPrograms.sessions(sample), inputs, true))
-                .isEqualTo(run(AggregationPrograms.sessions(sample), inputs, false));
+        assertThat(run(AggregationTopologies.sessions(sample), inputs, true))
+                .isEqualTo(run(AggregationTopologies.sessions(sample), inputs, false));
     }
 
     private static AggregationSample keptForLong(AggregationSample sample, boolean keptForLong) {
