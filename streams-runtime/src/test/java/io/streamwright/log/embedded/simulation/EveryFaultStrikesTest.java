@@ -1,67 +1,96 @@
 package io.streamwright.log.embedded.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.util.LinkedHashSet;
+import io.streamwright.log.embedded.coordinator.AddOutcome;
+import io.streamwright.log.embedded.simulation.check.Checks;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.common.errors.ConcurrentTransactionsException;
+import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
+import io.streamwright.log.embedded.coordinator.EndOutcome;
+import io.streamwright.log.embedded.coordinator.EndedTransaction;
+import java.util.EnumSet;
+import io.streamwright.log.embedded.group.FetchOutcome;
+import io.streamwright.log.embedded.protocol.GroupId;
+import io.streamwright.log.embedded.group.GroupRecord;
+import java.util.HashSet;
+import io.streamwright.log.embedded.coordinator.InitOutcome;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import io.streamwright.log.embedded.group.JoinOutcome;
 import java.util.List;
+import io.streamwright.log.embedded.protocol.MarkerOutcome;
+import org.apache.kafka.common.errors.OutOfOrderSequenceException;
+import io.streamwright.log.embedded.protocol.PartitionId;
+import io.streamwright.log.embedded.partition.PartitionRecord;
+import io.streamwright.log.embedded.simulation.cluster.Protocol;
 import java.util.Set;
+import io.streamwright.log.embedded.coordinator.TransactionState;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import io.streamwright.log.embedded.simulation.cluster.World;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.streamwright.log.embedded.simulation.cluster.Answer;
+import io.streamwright.log.embedded.simulation.cluster.FaultKind;
+import io.streamwright.log.embedded.simulation.check.Checker;
 import org.junit.jupiter.api.Test;
 
-/** The storm has every fault in it, and leads to every answer of the protocol: otherwise runs would pass for want of trouble. */
+/** Guards against a simulation that passes only because some fault or protocol path never occurs. */
 class EveryFaultStrikesTest {
     private static final int SEEDS = 150;
 
-    /** What has to stand in some line of some trace. */
-    private static final List<String> HAPPENINGS = List.of(
-            // faults
-            " -x ",
-            "(a second time)",
-            "cut between",
-            "crashes",
-            "leads shard",
-            "no more: the log has a newer leader",
-            "clock is off by",
-            "hangs for",
-            "unsynced writes 0 are durable",
-            "unsynced writes 1 are durable",
-            "t2-0 is deleted",
-            "opens anew as p",
-            // what the coordinator writes
-            "by OWNER",
-            "by TIMEOUT",
-            "by TAKEOVER",
-            "IdExpired",
-            "ProducersExpired",
-            "ProducerExpired",
-            // answers
-            "AlreadyEnded",
-            "StaleCoordinator",
-            "TryLater[state=PREPARE_COMMIT] to init",
-            "TryLater[state=PREPARE_ABORT] to init",
-            "TryLater[state=PREPARE_COMMIT] to add",
-            "TimedOut[",
-            "Fenced[current=p",
-            "Fenced[claimed=p",
-            "UnknownIdentity",
-            "ConcurrentTransactionsException",
-            "InvalidProducerEpochException",
-            "OutOfOrderSequenceException",
-            "UnknownTopicOrPartitionException",
-            "CommitFailedException",
-            "Unstable",
-            "Full[");
+    private final Set<FaultKind> missingFaults = EnumSet.allOf(FaultKind.class);
+    private final Set<EndedTransaction.Cause> missingEndCauses = EnumSet.allOf(EndedTransaction.Cause.class);
+    private final Set<Class<?>> missingRecords = new HashSet<>(List.of(
+            CoordinatorRecord.IdExpired.class, PartitionRecord.ProducersExpired.class, GroupRecord.ProducerExpired.class));
+    private final Set<Object> missingRetries = new HashSet<>(List.of(
+            new InitOutcome.TryLater(TransactionState.PREPARE_COMMIT),
+            new InitOutcome.TryLater(TransactionState.PREPARE_ABORT),
+            new AddOutcome.TryLater(TransactionState.PREPARE_COMMIT)));
+    private final Set<Class<?>> missingResponses = new HashSet<>(List.of(
+            InitOutcome.Fenced.class, AddOutcome.Fenced.class, AddOutcome.TimedOut.class, AddOutcome.UnknownIdentity.class,
+            EndOutcome.Fenced.class, EndOutcome.TimedOut.class, EndOutcome.UnknownIdentity.class,
+            MarkerOutcome.AlreadyEnded.class, MarkerOutcome.StaleCoordinator.class,
+            FetchOutcome.Unstable.class, JoinOutcome.Full.class,
+            ConcurrentTransactionsException.class, InvalidProducerEpochException.class, OutOfOrderSequenceException.class,
+            UnknownTopicOrPartitionException.class, CommitFailedException.class));
 
     @Test
-    void storm_hasEverythingInIt() {
-        // given
-        Set<String> missing = new LinkedHashSet<>(HAPPENINGS);
-        Simulation simulation = Simulation.ofTheProtocol();
-        // when
-        for (long seed = 0; seed < SEEDS && !missing.isEmpty(); seed++) {
-            List<String> trace = simulation.replay(seed, Integer.MAX_VALUE);
-            missing.removeIf(what -> trace.stream().anyMatch(line -> line.contains(what)));
+    void seededRuns_coverEveryFaultAndRecoveryPath() {
+        List<Set<?>> missing = List.of(missingFaults, missingEndCauses, missingRecords, missingRetries, missingResponses);
+        Simulation simulation = new Simulation(Protocol.CORRECT, () -> Checks.allAnd(new Coverage()));
+
+        for (long seed = 0; seed < SEEDS && !missing.stream().allMatch(Set::isEmpty); seed++) {
+            simulation.run(seed);
         }
-        // then
-        assertThat(missing).isEmpty();
+
+        assertThat(missing).allMatch(Set::isEmpty);
+    }
+
+    private final class Coverage implements Checker {
+        @Override
+        public void faultOccurred(FaultKind fault) {
+            missingFaults.remove(fault);
+        }
+
+        @Override
+        public void responseSent(Object outcome) {
+            missingRetries.remove(outcome);
+            missingResponses.remove(outcome instanceof Answer response ? response.error() : outcome.getClass());
+        }
+
+        @Override
+        public void coordinatorWrites(World world, CoordinatorRecord record, int leaderEpoch) {
+            missingRecords.remove(record.getClass());
+            if (record instanceof CoordinatorRecord.IdUpdated updated && updated.metadata().ended() != null) {
+                missingEndCauses.remove(updated.metadata().ended().cause());
+            }
+        }
+
+        @Override
+        public void partitionWrites(World world, PartitionId partition, PartitionRecord record) {
+            missingRecords.remove(record.getClass());
+        }
+
+        @Override
+        public void groupWrites(World world, GroupId group, GroupRecord record) {
+            missingRecords.remove(record.getClass());
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.simulation.check;
 
+import io.streamwright.log.embedded.simulation.cluster.FaultKind;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.group.GroupRecord;
@@ -72,7 +73,12 @@ public interface Checker {
     /** A client was told to try the same again, so many times in a row since faults have stopped. */
     default void toldToRetry(World world, String client, int times) {}
 
-    // ---- time
+    /** A leader responds to a request. */
+default void responseSent(Object outcome) {}
+
+default void faultOccurred(FaultKind fault) {}
+
+// ---- time
 
     /** An event is over. */
     default void stepDone(World world) {}

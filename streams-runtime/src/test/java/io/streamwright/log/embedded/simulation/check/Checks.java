@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.simulation.check;
 
+import io.streamwright.log.embedded.simulation.cluster.FaultKind;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.group.GroupRecord;
@@ -39,7 +40,9 @@ public final class Checks {
         return new Checks(Stream.concat(safety(), liveness()).toList());
     }
 
-    /** Makes those that see only what clients and readers see, or never see. */
+    public static Checks allAnd(Checker extra) { return new Checks(Stream.concat(all().checkers.stream(), Stream.of(extra)).toList()); }
+
+/** Makes those that see only what clients and readers see, or never see. */
     public static Checks ofWhatIsSeen() {
         return new Checks(List.of(new Convergence(), new SequentialModel(), new RetriesSucceed()));
     }
@@ -131,7 +134,11 @@ public final class Checks {
         each(checker -> checker.toldToRetry(world, client, times));
     }
 
-    public void stepDone() {
+    public void responseSent(Object outcome) { each(checker -> checker.responseSent(outcome)); }
+
+public void faultOccurred(FaultKind fault) { each(checker -> checker.faultOccurred(fault)); }
+
+public void stepDone() {
         each(checker -> checker.stepDone(world));
     }
 

@@ -11,20 +11,20 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  *
  * @param category null for a success
- * @param what for the trace
+ * @param error the class of the exception; null for a success
  */
-record Answer(@Nullable ErrorCategory category, String what) {
+public record Answer(@Nullable ErrorCategory category, @Nullable Class<?> error) {
     private static final ErrorClassifier CLASSIFIER = ErrorClassifier.standard();
 
     static Answer of(@Nullable KafkaException failure, TransactionApi api) {
         return failure == null
-                ? new Answer(null, "ok")
+                ? new Answer(null, null)
                 : new Answer(
-                        CLASSIFIER.classify(failure, api), failure.getClass().getSimpleName());
+                        CLASSIFIER.classify(failure, api), failure.getClass());
     }
 
     @Override
     public String toString() {
-        return what;
+        return error == null ? "ok" : error.getSimpleName();
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.simulation.cluster;
 
+import io.streamwright.log.embedded.simulation.check.Checks;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -17,11 +18,13 @@ final class Calls {
     private final Scheduler time;
     private final Network network;
     private final Directory directory;
+private final Checks checks;
 
-    Calls(Scheduler time, Network network, Directory directory) {
+    Calls(Scheduler time, Network network, Directory directory, Checks checks) {
         this.time = time;
         this.network = network;
         this.directory = directory;
+this.checks = checks;
     }
 
     /**
@@ -69,12 +72,12 @@ final class Calls {
         }
         request.execute(
                 leader,
-                outcome -> network.send(
+                outcome -> { checks.responseSent(outcome); network.send(
                         node.name(),
                         caller.name(),
                         mail.reply(),
                         () -> outcome + " to " + what.get(),
-                        () -> once.answer(Optional.of(outcome))));
+                        () -> once.answer(Optional.of(outcome))); });
     }
 
     private static final class Once<O> {

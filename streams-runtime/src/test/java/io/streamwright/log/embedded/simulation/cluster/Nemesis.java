@@ -101,7 +101,8 @@ final class Nemesis {
             case 2 -> 600_000;
             default -> DAY_MS;
         };
-        node().setClock((long) ((time.random().nextDouble() * 2 - 1) * span));
+        world.checks().faultOccurred(FaultKind.CLOCK_JUMPED);
+node().setClock((long) ((time.random().nextDouble() * 2 - 1) * span));
     }
 
     private void slowDisk() {

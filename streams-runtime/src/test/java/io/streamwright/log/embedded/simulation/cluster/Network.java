@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.simulation.cluster;
 
+import io.streamwright.log.embedded.simulation.check.Checks;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,14 +19,16 @@ public final class Network {
     private final Scheduler time;
     private final Trace trace;
     private final FaultRates rates;
+private final Checks checks;
     private final Set<String> cut = new HashSet<>();
     private final List<Held> holds = new ArrayList<>();
     private boolean healed;
 
-    Network(Scheduler time, Trace trace, FaultRates rates) {
+    Network(Scheduler time, Trace trace, FaultRates rates, Checks checks) {
         this.time = time;
         this.trace = trace;
         this.rates = rates;
+this.checks = checks;
     }
 
     /**
@@ -47,12 +50,13 @@ public final class Network {
         }
         boolean lost = !healed && (cut.contains(link(from, to)) || time.happens(rates.drop()));
         trace.add(time, from, () -> (lost ? "-x " : "-> ") + to + ": " + what.get());
-        if (lost) {
+        if (lost) {checks.faultOccurred(FaultKind.MESSAGE_LOST);
             return;
         }
         time.after(delayMs(), delivery);
         if (!healed && time.happens(rates.duplicate())) {
-            trace.add(time, from, () -> "=> " + to + ": " + what.get() + " (a second time)");
+            checks.faultOccurred(FaultKind.MESSAGE_DUPLICATED);
+trace.add(time, from, () -> "=> " + to + ": " + what.get() + " (a second time)");
             time.after(delayMs(), delivery);
         }
     }
@@ -104,7 +108,8 @@ public final class Network {
     /** Lets nothing through between two. */
     void cut(String one, String other) {
         trace.add(time, "network", () -> "cut between " + one + " and " + other);
-        cut.add(link(one, other));
+        checks.faultOccurred(FaultKind.NETWORK_PARTITIONED);
+cut.add(link(one, other));
     }
 
     void join(String one, String other) {

@@ -60,7 +60,8 @@ public final class Node extends Endpoint {
     }
 
     void crash() {
-        world.trace(name(), () -> "crashes");
+        world.checks().faultOccurred(FaultKind.NODE_CRASHED);
+world.trace(name(), () -> "crashes");
         List<ShardLeader> lost = leaders();
         die();
         leaders.clear();

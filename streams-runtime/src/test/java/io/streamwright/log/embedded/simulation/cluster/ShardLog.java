@@ -68,7 +68,8 @@ final class ShardLog {
             return; // lost, or saved by the crash that came before
         }
         if (isReplaced(write.leader)) {
-            write.leader.stepDown("the log has a newer leader");
+            world.checks().faultOccurred(FaultKind.STALE_LEADER_WROTE);
+write.leader.stepDown("the log has a newer leader");
             return;
         }
         if (fails && !write.records.isEmpty()) {
@@ -112,7 +113,8 @@ final class ShardLog {
             frames.add(Arrays.copyOf(torn, world.time().between(0, torn.length - 1)));
         }
         if (!pending.isEmpty()) {
-            world.trace("shard" + shard, () -> "of " + pending.size() + " unsynced writes " + kept + " are durable");
+            world.checks().faultOccurred(kept == 0 ? FaultKind.UNSYNCED_WRITES_LOST : FaultKind.UNSYNCED_WRITES_SURVIVED);
+world.trace("shard" + shard, () -> "of " + pending.size() + " unsynced writes " + kept + " are durable");
         }
     }
 

@@ -71,13 +71,15 @@ public final class TaskClient extends Endpoint {
     }
 
     void crash() {
-        world.trace(name(), () -> "crashes");
+        world.checks().faultOccurred(FaultKind.CLIENT_CRASHED);
+world.trace(name(), () -> "crashes");
         die();
     }
 
     /** Does nothing for a while, and does not know that it did nothing. */
     void pause(int forMs) {
-        world.trace(name(), () -> "hangs for " + forMs + " ms");
+        world.checks().faultOccurred(FaultKind.CLIENT_PAUSED);
+world.trace(name(), () -> "hangs for " + forMs + " ms");
         pausedUntilMs = world.time().nowMs() + forMs;
     }
 
@@ -260,7 +262,9 @@ public final class TaskClient extends Endpoint {
         transaction = null;
         boolean asOwner = world.time().happens(0.5);
         ProducerIdentity known = asOwner ? identity : null;
-        world.trace(name(), () -> "gives up, and opens anew" + (asOwner ? " as " + known : ""));
+        if (known != null) {world.checks().faultOccurred(FaultKind.CLIENT_REOPENED_WITH_OLD_IDENTITY);
+}
+world.trace(name(), () -> "gives up, and opens anew" + (asOwner ? " as " + known : ""));
         later(50, 500, () -> open(known));
     }
 

@@ -41,9 +41,9 @@ public final class World {
         this.layout = layout;
         this.protocol = protocol;
         this.checks = checks;
-        this.network = new Network(time, trace, rates);
+        this.network = new Network(time, trace, rates, checks);
         this.directory = new Directory(this);
-        this.calls = new Calls(time, network, directory);
+        this.calls = new Calls(time, network, directory, checks);
         this.logs = IntStream.range(0, layout.shards())
                 .mapToObj(shard -> new ShardLog(shard, this))
                 .toList();
