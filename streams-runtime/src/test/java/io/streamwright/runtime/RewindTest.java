@@ -1,5 +1,7 @@
 package io.streamwright.runtime;
 
+import io.streamwright.processor.StateRestoreListener;
+import org.apache.kafka.common.TopicPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.Topology;
@@ -21,10 +23,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A rewind takes as long as the transaction, not as the state: with a million keys a task goes on within 200 ms. That is shown by
- * the fastest of several rewinds, since a busy machine may hold up any one of them; one that restored the state never would.
- */
+/** An abort rolls a large store back without restoring it. The {@code recovery} benchmark measures how long that takes. */
 class RewindTest {
     private static final int KEYS = 1_000_000;
     private static final int KEYS_PER_RECORD = 10_000;
@@ -35,7 +34,7 @@ class RewindTest {
     Path directory;
 
     @Test
-    void abortWithAMillionKeys_goesOnAtOnceWithTheStoreOfTheLastCommit() throws InterruptedException {
+    void abortWithAMillionKeys_resumesFromTheLastCommitWithoutRestoring() throws InterruptedException {
         try (AppHarness harness = new AppHarness(directory)) {
             harness.createTopic("in", 1);
             harness.createTopic("out", 1);
@@ -45,7 +44,9 @@ class RewindTest {
                     probe.topology(),
                     harness.settings("retry.backoff.ms", "0", "producer.transaction.timeout.ms", "120000"));
             app.setUncaughtExceptionHandler(failure -> StreamThreadExceptionResponse.REPLACE_THREAD);
-            try (app) {
+            AtomicLong restoredRecords = new AtomicLong();
+app.setGlobalStateRestoreListener(new RestoreCounter(restoredRecords));
+try (app) {
                 // given a million keys, committed
                 app.start();
                 assertThat(app.awaitCaughtUp(PATIENCE)).isTrue();
@@ -55,9 +56,9 @@ class RewindTest {
                 harness.write("in", "change", "500", "fail", "", "look", "");
                 assertThat(app.awaitCaughtUp(PATIENCE)).isTrue();
 
-                // then the task was at work again within 200 ms, and found what was committed
+                // then the task sees the committed state, without reading its changelog
                 assertThat(app.progress().aborts()).isEqualTo(FAILURES);
-                assertThat(probe.nanosToGoOn.get()).isLessThan(200_000_000L);
+                assertThat(restoredRecords).hasValue(0);
                 assertThat(probe.foundAfterRewind)
                         .isEqualTo(Map.of("0000000", 0L, "0000001", 1L, "entries", (long) KEYS));
             }
@@ -75,11 +76,17 @@ class RewindTest {
         return keysAndValues;
     }
 
-    /** A processor that does as the records tell it, and notes what it sees. */
+    private record RestoreCounter(AtomicLong records) implements StateRestoreListener {
+@Override public void onRestoreStart(TopicPartition partition, String store, long startOffset, long endOffset) {}
+
+@Override public void onBatchRestored(TopicPartition partition, String store, long endOffset, long restored) { records.addAndGet(restored); }
+
+@Override public void onRestoreEnd(TopicPartition partition, String store, long restored) {}
+}
+
+/** A processor that does as the records tell it, and notes what it sees. */
     private static final class Probe {
         private final AtomicInteger failures = new AtomicInteger();
-        private final AtomicLong failedAtNanos = new AtomicLong();
-        private final AtomicLong nanosToGoOn = new AtomicLong(Long.MAX_VALUE);
         private volatile Map<String, Long> foundAfterRewind = Map.of();
         private volatile Map<String, Long> last = Map.of();
 
@@ -113,10 +120,6 @@ class RewindTest {
                     }
                 }
                 case "change" -> {
-                    if (probe.failures.get() > 0) {
-                        long nanos = System.nanoTime() - probe.failedAtNanos.get();
-                        probe.nanosToGoOn.accumulateAndGet(nanos, Math::min);
-                    }
                     if (probe.failures.get() == FAILURES) {
                         probe.foundAfterRewind = look(state, "0000000", "0000001");
                     }
@@ -128,7 +131,6 @@ class RewindTest {
                 }
                 case "fail" -> {
                     if (probe.failures.incrementAndGet() <= FAILURES) {
-                        probe.failedAtNanos.set(System.nanoTime());
                         throw new IllegalStateException("again");
                     }
                 }
