@@ -37,11 +37,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * <p>Owner: one test.
  */
 final class DriverComparison {
-    /** Keys that programs with versioned stores have, and a time behind their records. */
+    /** The keys that the versioned fixtures use. */
     private static final List<String> VERSIONED_KEYS =
             List.of("k0", "k1", "k2", "k3", "k4", "k5", "a", "b", "c", "d", "x");
 
-    private static final long VERSIONED_END_MS = 700;
+    
 
     /**
      * Results of records without a match have no headers here, and those of other records in Kafka Streams, where they may also come
@@ -153,7 +153,7 @@ final class DriverComparison {
             for (String name : storesOf(driver.getAllStateStores())) {
                 var versions = driver.getVersionedKeyValueStore(name);
                 if (versions != null) {
-                    seen.stored(name, versions::get);
+                    seen.stored(name, versions::get, lastTimestamp(input));
                     continue;
                 }
                 if (hasHeaders(driver, name, seen)) {
@@ -249,7 +249,7 @@ final class DriverComparison {
             for (String name : storesOf(driver.getAllStateStores())) {
                 var versions = driver.getVersionedKeyValueStore(name);
                 if (versions != null) {
-                    seen.stored(name, versions::get);
+                    seen.stored(name, versions::get, lastTimestamp(input));
                     continue;
                 }
                 if (hasHeaders(driver, name, seen)) {
@@ -318,7 +318,9 @@ final class DriverComparison {
         return false;
     }
 
-    /** What waits in a join for a match has types of its own in each library; its changelog is the same. */
+    private static long lastTimestamp(List<ProducerRecord<String, String>> input) { return input.stream().mapToLong(ProducerRecord::timestamp).max().orElse(0); }
+
+/** What waits in a join for a match has types of its own in each library; its changelog is the same. */
     private static List<String> storesOf(Map<String, ?> stores) {
         return stores.keySet().stream()
                 .filter(name -> !name.contains("OUTERSHARED") && !name.contains("-shared-join-"))
@@ -350,8 +352,8 @@ final class DriverComparison {
                 Pattern.compile(".*(-subscription-store|-SUBSCRIPTION-STATE-STORE-[0-9]{10})-changelog");
 
         /** Those of Kafka Streams have the records' headers, which its stores do not read. */
-        private static final String JOINED_CHANGELOG =
-                ".*((JOIN|OUTER)(THIS|OTHER)-\\d+-store|-join-store|-one|-two|-three)-changelog";
+        private static final Pattern JOINED_CHANGELOG = Pattern.compile(
+                ".*((JOIN|OUTER)(THIS|OTHER)-\\d+-store|-join-store|-one|-two|-three)-changelog");
 
         final Map<String, List<String>> records = new TreeMap<>();
         final Map<String, Map<String, String>> changelogs = new TreeMap<>();
@@ -382,7 +384,7 @@ final class DriverComparison {
                     || (topic.endsWith("-changelog") && headers.lastHeader("v") != null);
             byte[] content = waits && value != null ? withoutOffset(value) : value;
             StringBuilder text = new StringBuilder(text(key) + "=" + text(content) + "@" + (waits ? "" : timestamp));
-            if (!hasHeaders && (SUBSCRIPTIONS.matcher(topic).matches() || topic.matches(JOINED_CHANGELOG))) {
+            if (!hasHeaders && topic.endsWith("-changelog") && (SUBSCRIPTIONS.matcher(topic).matches() || JOINED_CHANGELOG.matcher(topic).matches())) {
                 changed(topic, text(key), value == null ? null : text.toString());
                 return;
             }
@@ -442,9 +444,9 @@ final class DriverComparison {
         }
 
         /** Looks for all versions of a store, which does not say what it has. */
-        void stored(String store, BiFunction<Object, Long, Object> versions) {
+        void stored(String store, BiFunction<Object, Long, Object> versions, long lastTimestamp) {
             for (String key : VERSIONED_KEYS) {
-                for (long time = 0; time < VERSIONED_END_MS; time++) {
+                for (long time = 0; time <= lastTimestamp + 1; time++) {
                     Object version = versions.apply(key, time);
                     if (version != null) {
                         stored(store, key + "@" + time, version);

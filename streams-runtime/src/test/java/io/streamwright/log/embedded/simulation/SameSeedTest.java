@@ -29,15 +29,16 @@ class SameSeedTest {
         // when
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
+                        "-XX:TieredStopAtLevel=1", "-cp",
                         System.getProperty("java.class.path"),
                         SameSeedTest.class.getName())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        String theirs = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
+        String ours = fingerprints();
+String theirs = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
         // then
         assertThat(other.waitFor()).isZero();
-        assertThat(theirs).isEqualTo(fingerprints());
+        assertThat(theirs).isEqualTo(ours);
         assertThat(theirs.split(" ")).doesNotHaveDuplicates();
     }
 }
