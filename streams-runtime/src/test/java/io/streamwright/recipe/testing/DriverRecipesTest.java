@@ -155,12 +155,12 @@ class DriverRecipesTest {
 
     // recipe: begin
     @Test
-    void aCommitWithoutAnAnswerIsNotCountedTwice() {
+    void aCommitWithoutAResponseIsNotCountedTwice() {
         Fault lost = driver.faults()
                 .at(LogCall.COMMIT)
                 .ofWriter("shop-0_0")
                 .afterItTookEffect()
-                .fail(() -> new TimeoutException("no answer"));
+                .fail(() -> new TimeoutException("no response"));
 
         orders.pipeInput("ann", "book");
 
