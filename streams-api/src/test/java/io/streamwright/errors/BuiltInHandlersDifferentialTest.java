@@ -1,5 +1,6 @@
 package io.streamwright.errors;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The built-in handlers answer as those of Kafka Streams do, and make the same dead letters. */
+@Tag("slow")
 final class BuiltInHandlersDifferentialTest {
 
     private static final int PLACES = 100;

@@ -1,5 +1,6 @@
 package io.streamwright.lock;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -12,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("process")
 class ProcessLockTest {
     private static final String OWN_PID = Long.toString(ProcessHandle.current().pid());
 

@@ -1,5 +1,6 @@
 package io.streamwright.migration;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An application is stopped on Kafka Streams and goes on here, and the other way round, as if it had never been stopped. */
+@Tag("broker")
 final class MigrationTest {
     private static final int PARTITIONS = 2;
     private static final long LEG_MS = 60_000;

@@ -1,5 +1,6 @@
 package io.streamwright.reset;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An application that was reset begins anew; on each log, and nothing else is changed. */
+@Tag("broker")
 final class ApplicationResetTest {
     private static final String INPUT = "resets-in";
     private static final String OUTPUT = "resets-out";

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.streamwright.runtime.AppHarness.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application moves from Kafka Streams with unread input and repartitioned records, and back in the same state. */
+@Tag("broker")
 class BacklogMigrationTest {
     @TempDir
     private Path directory;

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Applications on an embedded log that compacts, deletes and is repaired. */
+@Tag("broker")
 final class CleanedChangelogTest extends RestoreFixture {
     @Test
     void removedTombstone_rebuildsOnlyTheStoresThatMissedIt() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -61,6 +62,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An application is deployed again after its topology or its topics have changed. */
+@Tag("broker")
 final class DeploymentCheckTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final TimeWindows MINUTES = TimeWindows.ofSizeWithNoGrace(MINUTE);

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs in the DSL write on the engine what they write in Kafka Streams. */
+@Tag("slow")
 final class DslOnEngineTest {
     private static final int RECORDS = 200;
     private static final long SEED = Long.getLong("dsl.seed", 7); // again: mvn test -Ddsl.seed=N
@@ -49,7 +51,7 @@ final class DslOnEngineTest {
             "stream table joins that share a step",
             "stream table joins below a merge");
 
-    @TempDir
+    @TempDir(factory = InMemoryTempDir.class)
     private Path directory;
 
     /** A record meets the row of a global table that is there when it comes, which here is a matter of chance. */

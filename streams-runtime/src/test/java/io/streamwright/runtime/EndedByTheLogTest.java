@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log, or somebody else, ends a task's transaction or takes its identity away: the task begins anew, and every record counts once. */
+@Tag("slow")
 class EndedByTheLogTest {
     private static final String STRUCK = "app-0_0";
     private static final String OTHER = "app-1_0";

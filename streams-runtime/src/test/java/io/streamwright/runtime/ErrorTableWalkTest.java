@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.Topology;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * worker. Shown of each are the category that the handler is told, what the engine does as the log sees it, the output, the store,
  * and that the other task is never interrupted.
  */
+@Tag("slow")
 class ErrorTableWalkTest {
     private static final TaskId STRUCK = new TaskId(0, 0);
     private static final TaskId OTHER = new TaskId(1, 0);

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Deleting a group leaves the broker in the same state as the expiry of its offsets, which takes at least a minute. */
+@Tag("broker")
 final class ExpiredOffsetsTest extends RestoreFixture {
     private final String output = id + "-out";
 

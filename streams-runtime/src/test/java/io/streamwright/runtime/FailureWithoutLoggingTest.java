@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application that fails in a process without an SLF4J provider. */
+@Tag("process")
 final class FailureWithoutLoggingTest {
     @Test
     void failureWithoutAnSlf4jProvider_isPrintedToStandardError(@TempDir Path directory) throws Exception {

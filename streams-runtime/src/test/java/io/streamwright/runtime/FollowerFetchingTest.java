@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
         named = "twoBrokers",
         matches = "true",
         disabledReason = "starts two brokers; see docs/state.md")
+@Tag("broker")
 final class FollowerFetchingTest extends RestoreFixture {
 
     @Test

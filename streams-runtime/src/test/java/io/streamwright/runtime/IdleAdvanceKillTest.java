@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The process is killed while it commits the decision that closes the last window. */
+@Tag("process")
 class IdleAdvanceKillTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A task takes several inputs in the order of their timestamps, however they are fetched (KIP-695). Case C029: a stream ran ahead of the
  * table it is joined with, and found no rows.
  */
+@Tag("broker")
 final class InputsInTimeOrderTest {
     private static final int RECORDS = 10_000;
 

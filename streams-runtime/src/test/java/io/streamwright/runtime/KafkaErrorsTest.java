@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a broker answers an application that goes on: the category that its handler is told, and that nothing is lost or done twice. */
+@Tag("broker")
 final class KafkaErrorsTest {
     @TempDir
     private Path directory;

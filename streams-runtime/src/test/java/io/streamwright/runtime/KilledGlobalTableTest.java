@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.LogClient;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that is killed keeps what its global table has on the disk, and reads the rest of the topic again, no more and no less. */
+@Tag("process")
 final class KilledGlobalTableTest {
     /** More than what may be in memory only. */
     private static final int ROWS = 45_000;

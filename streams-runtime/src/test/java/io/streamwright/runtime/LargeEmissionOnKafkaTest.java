@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With default settings. At full size: {@code -Demission.windows=1000000 -Demission.joins=2500000}. */
+@Tag("broker")
 class LargeEmissionOnKafkaTest {
     @TempDir
     private Path directory;

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Topics begin to match a regular expression while instances run, and are read like the others. */
+@Tag("broker")
 final class MatchingTopicsOnKafkaTest {
     private static final String ID = "matching";
 

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Overlaps every commit and fails most of them. The output must equal that of Kafka Streams without faults, and with
  * caching on, the final counts must equal a sequential model.
  */
+@Tag("slow")
 class OverlappedCommitDifferentialTest {
     private static final Duration WINDOW = Duration.ofSeconds(40);
     private static final Duration GRACE = Duration.ofSeconds(10);

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A process that is killed at any point of an overlapped commit counts every word once after its restart. */
+@Tag("process")
 class OverlappedCommitKillTest {
     enum KillPoint {
         COMMIT_NOT_SENT,

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ids under which a broker that takes the metrics of clients keeps those of an application. */
+@Tag("broker")
 final class PushedMetricsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import io.streamwright.processor.StateRestoreListener;
 import org.apache.kafka.common.TopicPartition;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An abort rolls a large store back without restoring it. The {@code recovery} benchmark measures how long that takes. */
+@Tag("slow")
 class RewindTest {
     private static final int KEYS = 1_000_000;
     private static final int KEYS_PER_RECORD = 10_000;

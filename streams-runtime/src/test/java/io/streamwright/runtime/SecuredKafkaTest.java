@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -52,6 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application that logs in by TLS and a password, and may do what the guide lists; or makes one mistake about that. */
+@Tag("broker")
 final class SecuredKafkaTest {
     private static final String ID = "word-count";
     private static final String IN = "words";

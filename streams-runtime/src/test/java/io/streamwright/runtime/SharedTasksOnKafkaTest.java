@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.CloseOptions;
@@ -10,6 +11,7 @@ import io.streamwright.log.kafka.KafkaBroker;
 import org.junit.jupiter.api.Test;
 
 /** Instances on Apache Kafka come and go; they share the tasks, and nothing is lost or counted twice. */
+@Tag("broker")
 final class SharedTasksOnKafkaTest extends SharedTasksFixture {
     private final KafkaBroker broker = KafkaBroker.shared();
 

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instances come and go; they share the tasks, and nothing is lost or counted twice. */
+@Tag("slow")
 final class SharedTasksTest extends SharedGroupFixture {
     private static final String POISON = "poison";
 

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * unless {@code -Dslow.transactions=true} is given.
  */
 @EnabledIfSystemProperty(named = "slow.transactions", matches = "true")
+@Tag("broker")
 final class SlowTransactionsOnKafkaTest {
     private static final AtomicInteger NUMBER = new AtomicInteger();
 

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StoreQueryParameters;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A table that is restored from its source topic has the rows that processing gave it. */
+@Tag("broker")
 final class SourceTableRestoreTest extends RestoreFixture {
     private static final Serde<String> NUMBERS = Serdes.serdeFrom(
             new StringSerializer(),

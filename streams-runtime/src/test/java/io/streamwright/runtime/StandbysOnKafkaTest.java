@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -45,6 +46,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 
 /** Instances keep copies of each other's tasks, and take them over with what they have. */
+@Tag("broker")
 final class StandbysOnKafkaTest extends SharedTasksFixture {
     private final AtomicLong restored = new AtomicLong();
     private final Set<String> events = ConcurrentHashMap.newKeySet();

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Input that is in time order in each partition gives the final results of a batch computation, whatever the partitions,
  * workers, commit intervals, aborts and restarts. More seeds: {@code -Dwatermark.seeds=N}; one seed: {@code -Dsim.seed=N}.
  */
+@Tag("slow")
 class WatermarkPropertyTest {
     private static final int EVENTS = 300;
     private static final long SIZE_MS = 100;

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.streamwright.runtime.AppHarness.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The long form is {@code -Dwatermark.runs=10 -Dwatermark.outage.seconds=60}. */
+@Tag("broker")
 class WatermarkTest {
     private static final int RUNS = Integer.getInteger("watermark.runs", 1);
     private static final Duration OUTAGE = Duration.ofSeconds(Integer.getInteger("watermark.outage.seconds", 1));

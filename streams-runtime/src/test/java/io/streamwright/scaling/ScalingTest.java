@@ -1,5 +1,6 @@
 package io.streamwright.scaling;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Instances come and go on Apache Kafka while input is written all the time. */
+@Tag("broker")
 final class ScalingTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

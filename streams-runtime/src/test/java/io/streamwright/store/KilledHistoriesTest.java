@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sessions, and versions of rows, that are killed in the middle of anything are what a fresh store is that restores the changelog up to
  * the same offset.
  */
+@Tag("process")
 final class KilledHistoriesTest {
     private static final int KILLS = 5;
     private static final long SEED = 44;

@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A task that is killed in the middle of anything keeps what it committed, and none of what it did not (C067, C069). */
+@Tag("process")
 final class KilledTaskTest {
     private static final int KILLS = 6;
     private static final long SEED = 42;

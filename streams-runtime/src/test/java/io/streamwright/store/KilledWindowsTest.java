@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A window store that is killed in the middle of anything keeps the windows and the time that were committed, and no others. */
+@Tag("process")
 final class KilledWindowsTest {
     private static final int KILLS = 5;
     private static final long SEED = 43;

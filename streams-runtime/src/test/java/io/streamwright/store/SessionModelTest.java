@@ -1,5 +1,7 @@
 package io.streamwright.store;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
@@ -37,6 +39,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
 /** Whatever is done in whatever order, a session store is what a sorted map of sessions and the highest end would be. */
+@Tag("slow")
 final class SessionModelTest {
     private static final String STORE = "store";
     private static final long RETENTION_MS = 150_000;
@@ -105,7 +108,7 @@ final class SessionModelTest {
     }
 
     private static void check(BuiltInSessionStore supplier, List<Step> steps) throws IOException {
-        Path directory = Files.createTempDirectory("session-model");
+        Path directory = InMemoryTempDir.create();
         TaskSetup setup = new TaskSetup(directory)
                 .evictingIf(steps.size() % 2 == 0)
                 .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)

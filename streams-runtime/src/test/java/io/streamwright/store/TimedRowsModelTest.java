@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import io.streamwright.runtime.InMemoryTempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.LogRecord;
@@ -71,7 +72,7 @@ final class TimedRowsModelTest {
     void rows_areFoundInTheOrderOfTime(
             @ForAll StoreLocation location, @ForAll boolean logged, @ForAll("steps") List<Step> steps)
             throws IOException {
-        Path directory = Files.createTempDirectory("timed-rows");
+        Path directory = InMemoryTempDir.create();
         Run run = new Run(directory, location, logged);
         try {
             for (Step step : steps) {

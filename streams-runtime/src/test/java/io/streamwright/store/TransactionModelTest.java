@@ -1,5 +1,7 @@
 package io.streamwright.store;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
@@ -29,6 +31,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Bytes;
 
 /** Whatever is done in whatever order, a store is what a sorted map would be. */
+@Tag("slow")
 final class TransactionModelTest {
     private static final String STORE = "store";
 
@@ -87,7 +90,7 @@ final class TransactionModelTest {
     }
 
     private static void check(StoreLocation location, long memoryMaxBytes, List<Step> steps) throws IOException {
-        Path directory = Files.createTempDirectory("store-model");
+        Path directory = InMemoryTempDir.create();
         TaskSetup setup = new TaskSetup(directory)
                 .memoryMaxBytes(memoryMaxBytes)
                 .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)

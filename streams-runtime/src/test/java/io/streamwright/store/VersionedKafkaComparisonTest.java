@@ -1,5 +1,7 @@
 package io.streamwright.store;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.state.StoreBuilder;
@@ -39,6 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A versioned store answers as that of Kafka Streams does, and has a changelog of the same records. */
+@Tag("slow")
+@net.jqwik.api.Tag("slow")
 final class VersionedKafkaComparisonTest {
     private static final String STORE = "store";
     private static final Duration RETENTION = Duration.ofMillis(30);
@@ -73,7 +77,7 @@ final class VersionedKafkaComparisonTest {
 
     @Property
     void anyCalls_areAnsweredAndLoggedAsByKafkaStreams(@ForAll("steps") List<Step> steps) throws IOException {
-        Path directory = Files.createTempDirectory("versioned-comparison");
+        Path directory = InMemoryTempDir.create();
         try (Theirs driver = new Theirs(directory);
                 TaskStores stores = setup(directory.resolve("ours")).open()) {
             List<Logged> theirs = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import io.streamwright.runtime.InMemoryTempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.state.BuiltInVersionedStore;
@@ -91,7 +92,7 @@ final class VersionedModelTest {
     }
 
     private static void check(BuiltInVersionedStore supplier, List<Step> steps) throws IOException {
-        Path directory = Files.createTempDirectory("versioned-model");
+        Path directory = InMemoryTempDir.create();
         TaskSetup setup = new TaskSetup(directory)
                 .evictingIf(steps.size() % 2 == 0)
                 .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)

@@ -1,5 +1,7 @@
 package io.streamwright.store;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
@@ -37,6 +39,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
 /** Whatever is done in whatever order, a window store is what a list of windows and the highest start would be. */
+@Tag("slow")
 final class WindowModelTest {
     private static final String STORE = "store";
     private static final long RETENTION_MS = 150_000;
@@ -113,7 +116,7 @@ final class WindowModelTest {
     }
 
     private static void check(BuiltInWindowStore supplier, List<Step> steps) throws IOException {
-        Path directory = Files.createTempDirectory("window-model");
+        Path directory = InMemoryTempDir.create();
         TaskSetup setup = new TaskSetup(directory)
                 .evictingIf(steps.size() % 2 == 0)
                 .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)

@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -36,6 +38,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Whatever comes on which stream, an aggregation of several streams writes what Kafka Streams writes. */
+@Tag("slow")
 final class CogroupDifferentialTest {
     private static final int TOPICS = 3;
     private static final int LATEST_MS = 80;
@@ -186,7 +189,7 @@ final class CogroupDifferentialTest {
     /** Returns what is written to each topic; of the changelog what it ends with, as both write deletions of what never was. */
     private static Map<String, Object> ours(StreamsBuilder builder, Shape shape, List<Input> inputs)
             throws IOException {
-        Path directory = Files.createTempDirectory("cogroup");
+        Path directory = InMemoryTempDir.create();
         Written written = new Written();
         try (TopologyTestDriver driver =
                 new TopologyTestDriver(builder.build(), settings(shape, directory), Instant.EPOCH)) {
@@ -207,7 +210,7 @@ final class CogroupDifferentialTest {
 
     private static Map<String, Object> theirs(
             org.apache.kafka.streams.StreamsBuilder builder, Shape shape, List<Input> inputs) throws IOException {
-        Path directory = Files.createTempDirectory("cogroup");
+        Path directory = InMemoryTempDir.create();
         Written written = new Written();
         try (org.apache.kafka.streams.TopologyTestDriver driver = new org.apache.kafka.streams.TopologyTestDriver(
                 builder.build(), settings(shape, directory), Instant.EPOCH)) {

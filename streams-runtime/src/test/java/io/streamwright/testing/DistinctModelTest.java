@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -120,7 +121,7 @@ final class DistinctModelTest {
     @Property
     void recordsThatArePassed_areThoseOfTheModel(
             @ForAll("programs") Program program, @ForAll("inputs") List<Input> inputs) throws IOException {
-        Path directory = Files.createTempDirectory("distinct");
+        Path directory = InMemoryTempDir.create();
         List<String> expected = new ArrayList<>();
         List<Input> passed = new ArrayList<>();
         List<String> seen = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever a test sees of a program in the driver of Kafka Streams, it sees here. */
+@Tag("slow")
 final class DriverDifferentialTest {
     private static final int RECORDS = 60;
     private static final long SEED = Long.getLong("driver.seed", 11); // again: mvn test -Ddriver.seed=N

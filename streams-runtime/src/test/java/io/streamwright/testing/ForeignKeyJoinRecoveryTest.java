@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.utils.Utils;
  * Foreign-key joins of several partitions end as in a run without interruption, whatever is aborted, crashes and is lost on the way,
  * and whatever is under way between the tables meanwhile.
  */
+@Tag("slow")
 final class ForeignKeyJoinRecoveryTest {
     private static final Map<String, Integer> PARTITIONS = Map.of("left", 3, "right", 2);
 

@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.utils.Utils;
  *
  * <p>The long run is {@code mvn test -pl streams-runtime -Dtest=GlobalDifferentialTest -Djqwik.tries.default=1000}.
  */
+@Tag("slow")
 final class GlobalDifferentialTest {
     private static final String NO_CACHE = "0";
 

@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import io.streamwright.dsl.fixture.HeadersStoreTopologies;
 import io.streamwright.dsl.fixture.KafkaHeadersStoreTopologies;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +30,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
 /** Whatever is done with a store with headers, it holds, returns and logs what it does in Kafka Streams. */
+@Tag("slow")
 final class HeadersDifferentialTest {
 
     /** What is done; its time is counted from where its place in the input says, so that many are out of order. */
@@ -85,7 +88,7 @@ final class HeadersDifferentialTest {
     private static void compare(
             Consumer<StreamsBuilder> ours, Consumer<org.apache.kafka.streams.StreamsBuilder> theirs, List<Step> steps)
             throws IOException {
-        Path directory = Files.createTempDirectory("headers");
+        Path directory = InMemoryTempDir.create();
         try {
             DriverComparison comparison = new DriverComparison(ours, theirs, directory, "0").withHeaders();
             List<ProducerRecord<String, String>> records = records(steps);

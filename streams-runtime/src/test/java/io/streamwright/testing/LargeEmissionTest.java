@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import org.junit.jupiter.api.Tag;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One record makes more results due than fit into a transaction. */
+@Tag("slow")
 class LargeEmissionTest {
     private static final int KEYS = 21_000;
     private static final TimeWindows WINDOWS = TimeWindows.ofSizeWithNoGrace(ofMillis(10));

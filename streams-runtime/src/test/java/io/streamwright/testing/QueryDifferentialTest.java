@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -50,13 +52,14 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Stores answer every question as those of Kafka Streams do. */
+@Tag("slow")
 final class QueryDifferentialTest {
     private static final Duration SIZE = Duration.ofMillis(10);
     private static final Duration RETENTION = Duration.ofHours(1);
     private static final Duration HISTORY = Duration.ofMillis(40);
     private static final List<String> KEYS = List.of("a", "b", "c", "d");
 
-    private final Path directory = Files.createTempDirectory("queries");
+    private final Path directory = InMemoryTempDir.create();
 
     QueryDifferentialTest() throws IOException {
         directory.toFile().deleteOnExit(); // the drivers leave it empty

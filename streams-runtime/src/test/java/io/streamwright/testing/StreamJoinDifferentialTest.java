@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.testing.JoinModel.Input;
@@ -18,6 +19,7 @@ import net.jqwik.api.Provide;
  * Whatever the windows and whatever comes, joins of streams write what the model says; and so does Kafka Streams, but for the rules in
  * which the model says that it differs.
  */
+@Tag("slow")
 final class StreamJoinDifferentialTest {
 
     /** Not close to the epoch, where Kafka Streams takes times before it for the epoch itself. */

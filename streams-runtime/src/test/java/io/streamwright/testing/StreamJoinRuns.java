@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
@@ -131,7 +132,7 @@ final class StreamJoinRuns {
 
     private static Path newDirectory() {
         try {
-            return Files.createTempDirectory("stream-joins");
+            return InMemoryTempDir.create();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.runtime.InMemoryTempDir;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Whatever is held back, for how long and in whatever buffer: it is passed on as by Kafka Streams, and interruptions change nothing. */
+@Tag("slow")
 final class SuppressDifferentialTest {
     private Path directory;
 

@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -33,6 +35,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 
 /** Whatever comes and whatever happens, tables with a time to live are those of a model that knows neither stores nor transactions. */
+@Tag("slow")
 final class TimeToLiveModelTest {
 
     /** Which table has the time to live. */
@@ -190,7 +193,7 @@ final class TimeToLiveModelTest {
     @Property
     void updatesOfATable_areThoseOfTheModel(@ForAll("programs") Program program, @ForAll("inputs") List<Input> inputs)
             throws IOException {
-        Path directory = Files.createTempDirectory("time-to-live");
+        Path directory = InMemoryTempDir.create();
         Model model = new Model(program);
         try (TopologyTestDriver driver = driver(
                 new Program(program.kind, program.timeToLiveMs, false, program.inMemory, program.named), directory)) {
@@ -212,7 +215,7 @@ final class TimeToLiveModelTest {
     @Property
     void tableAfterAnything_isThatOfTheModel(
             @ForAll("programs") Program program, @ForAll("interruptedInputs") List<Input> inputs) throws IOException {
-        Path directory = Files.createTempDirectory("time-to-live");
+        Path directory = InMemoryTempDir.create();
         Model model = new Model(program);
         Map<String, String> downstream = new TreeMap<>();
         Map<String, String> changelog = new TreeMap<>();

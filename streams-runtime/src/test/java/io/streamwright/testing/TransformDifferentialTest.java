@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.dsl.fixture.TransformTopologies;
@@ -20,6 +22,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /** Whatever comes, deletions included, transformed tables are seen as in Kafka Streams. */
+@Tag("slow")
 final class TransformDifferentialTest {
     /** Differs on purpose where rows are deleted or out of order: {@link DriverDifferentialTest} runs it with others. */
     private static final String FOREIGN_KEYS = "foreign-key join of transformed tables";
@@ -51,7 +54,7 @@ final class TransformDifferentialTest {
             @ForAll("programs") String program, @ForAll boolean cached, @ForAll("inputs") List<Input> inputs)
             throws IOException {
         // given
-        Path directory = Files.createTempDirectory("transform");
+        Path directory = InMemoryTempDir.create();
         try {
             DriverComparison comparison = new DriverComparison(program, directory, cached ? "10485760" : "0", "none");
             List<ProducerRecord<String, String>> records = records(inputs);

@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.dsl.fixture.KafkaVersionedTopologies;
@@ -26,6 +28,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /** Whatever comes in whatever order, programs with versioned tables do what they do in Kafka Streams. */
+@Tag("slow")
 final class VersionedDifferentialTest {
     /** Short, so that records come too late. */
     private static final Duration RETENTION = Duration.ofMillis(40);
@@ -109,7 +112,7 @@ final class VersionedDifferentialTest {
     }
 
     private static void compare(String program, List<Input> inputs, boolean cached) throws IOException {
-        Path directory = Files.createTempDirectory("versioned");
+        Path directory = InMemoryTempDir.create();
         try {
             DriverComparison comparison = new DriverComparison(
                     VersionedTopologies.withHistoryOf(RETENTION).get(program),

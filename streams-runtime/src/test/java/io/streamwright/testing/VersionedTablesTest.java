@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,8 +48,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Versioned tables in programs: what late updates do, and that nothing is lost where a task begins anew. */
+@Tag("slow")
 final class VersionedTablesTest {
-    @TempDir
+    @TempDir(factory = InMemoryTempDir.class)
     private Path directory;
 
     private TopologyTestDriver driver(Topology topology) {

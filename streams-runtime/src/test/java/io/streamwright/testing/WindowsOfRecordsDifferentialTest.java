@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import io.streamwright.dsl.fixture.AggregationSample;
 import io.streamwright.dsl.fixture.KafkaAggregationTopologies;
 import io.streamwright.dsl.fixture.AggregationTopologies;
@@ -30,6 +32,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /** Whatever comes, aggregations in windows that are made of the records write and keep what those of Kafka Streams do. */
+@Tag("slow")
 final class WindowsOfRecordsDifferentialTest {
 
     /** A record of the input; key and value may be null. */
@@ -194,7 +197,7 @@ final class WindowsOfRecordsDifferentialTest {
             List<ProducerRecord<String, String>> records,
             boolean cached)
             throws IOException {
-        Path directory = Files.createTempDirectory("windows-of-records");
+        Path directory = InMemoryTempDir.create();
         try {
             // given
             DriverComparison comparison = new DriverComparison(ours, theirs, directory, cached ? "10485760" : "0");

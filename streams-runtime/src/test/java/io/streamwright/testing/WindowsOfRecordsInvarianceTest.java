@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.runtime.InMemoryTempDir;
+import net.jqwik.api.Tag;
 import io.streamwright.dsl.fixture.AggregationSample;
 import io.streamwright.dsl.fixture.AggregationTopologies;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +32,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Neither how long windows are kept nor what happens to the task changes what aggregations in windows of records write. */
+@Tag("slow")
 final class WindowsOfRecordsInvarianceTest {
 
     /** What happens behind a record. */
@@ -107,7 +110,7 @@ final class WindowsOfRecordsInvarianceTest {
 
     private static List<String> run(Consumer<StreamsBuilder> program, List<Input> inputs, boolean interrupted)
             throws IOException {
-        Path directory = Files.createTempDirectory("windows-of-records");
+        Path directory = InMemoryTempDir.create();
         StreamsBuilder builder = new StreamsBuilder();
         program.accept(builder);
         Properties settings = new Properties();

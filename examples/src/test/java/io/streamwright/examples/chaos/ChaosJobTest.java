@@ -1,5 +1,6 @@
 package io.streamwright.examples.chaos;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.examples.CommandLine;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
+@Tag("process")
 final class ChaosJobTest {
     @TempDir
     Path home;

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Wherever the machine crashes, each transaction is there whole or not at all, what was acknowledged is there, and what was decided
  * is completed.
  */
+@Tag("slow")
 final class CrashAtEveryPointTest {
     private static final int TRANSACTIONS = 6;
     /** How the transactions end that are not committed, one before each that is. */

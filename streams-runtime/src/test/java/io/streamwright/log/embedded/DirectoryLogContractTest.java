@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded;
 
+import org.junit.jupiter.api.Tag;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogContractTest;
 import io.streamwright.log.embedded.storage.FlushMode;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract in a directory. */
+@Tag("slow")
 class DirectoryLogContractTest extends LogContractTest {
     private final FakeClock clock = new FakeClock();
 

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults of transactions that people met on other logs, here on a whole log that is run by hand. */
+@Tag("slow")
 final class FaultsMetElsewhereTest {
     private static final String ID = "w";
     private static final List<PartitionKey> PARTITIONS =

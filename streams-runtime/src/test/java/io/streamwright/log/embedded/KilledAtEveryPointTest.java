@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>A directory is used by one process after the other, each killed at the next point. Two run at a time, one for each way to write.
  */
+@Tag("process")
 final class KilledAtEveryPointTest {
     /** Required of the log: so long may anybody wait for the end of a transaction whose process died. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);

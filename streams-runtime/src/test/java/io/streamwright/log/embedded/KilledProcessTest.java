@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A process that is killed at any time loses nothing it has acknowledged, and leaves nothing half-written. */
+@Tag("process")
 final class KilledProcessTest {
     private Path directory;
 

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.LogClient;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A log with very many transactional ids, whatever they were doing when its process died, is open in no time. */
+@Tag("slow")
 final class ManyTransactionalIdsTest {
     private static final int IDS = 10_000;
     /** Required of the coordinator. */

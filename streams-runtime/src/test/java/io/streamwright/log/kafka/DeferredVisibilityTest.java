@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A commit that completes before its markers are written is still seen by everything that depends on it. */
 @Timeout(120)
+@Tag("broker")
 final class DeferredVisibilityTest {
     // Many markers and repetitions make it likely that a missing wait is noticed.
     private static final int PARTITIONS = 32;

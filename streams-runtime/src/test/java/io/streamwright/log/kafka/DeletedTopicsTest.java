@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Test;
 
 /** Topics that are deleted while they are read. */
+@Tag("broker")
 final class DeletedTopicsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final List<String> TOPICS = List.of("deleted-a", "deleted-b", "deleted-not");

@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
@@ -10,6 +11,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
 
 /** The broker that the other tests stand on. */
+@Tag("broker")
 final class KafkaBrokerTest {
 
     @Test

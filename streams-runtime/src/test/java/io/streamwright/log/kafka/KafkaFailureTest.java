@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a broker can be made to answer, by the category that the engine acts on; and what members live through. */
+@Tag("broker")
 final class KafkaFailureTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import org.junit.jupiter.api.Tag;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.log.LogClient;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /** The contract on a broker, which all tests share: each begins without topics and groups. */
+@Tag("broker")
 final class KafkaLogContractTest extends LogContractTest {
     private static KafkaBroker broker;
     private static Admin admin;

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.topics;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.LogClient;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** Racks come from the brokers, and tasks are placed without them if they do not tell. */
+@Tag("broker")
 final class ReplicaRacksTest {
     private final KafkaBroker broker = KafkaBroker.shared();
 

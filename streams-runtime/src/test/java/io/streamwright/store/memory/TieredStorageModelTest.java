@@ -1,5 +1,6 @@
 package io.streamwright.store.memory;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.loop.Clock;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Under eviction, write-behind and crashes, each store is a sorted map, and the disk holds one commit of all stores. */
+@Tag("slow")
 final class TieredStorageModelTest {
     private static final List<String> STORES = List.of("scanned", "looked-up");
     private static final long[] BUDGETS = {0, 3_000, 20_000, 60_000, 1 << 24};

@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import org.junit.jupiter.api.Tag;
 import io.streamwright.runtime.InMemoryTempDir;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Generated topologies end with the results of a batch computation. docs/testing.md has the command for more seeds. */
+@Tag("slow")
 final class BatchOracleTest {
     private static final long QUICK_SEEDS = 150;
 

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.embedded.simulation.broken.BrokenRule;
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A simulation that cannot fail proves nothing: each rule of the protocol that is broken on purpose is found. */
+@Tag("slow")
 class BrokenRuleTest {
     private static final int SEEDS = 500;
 

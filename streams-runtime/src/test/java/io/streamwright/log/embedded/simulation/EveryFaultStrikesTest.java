@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.simulation;
 
+import org.junit.jupiter.api.Tag;
 import io.streamwright.log.embedded.coordinator.AddOutcome;
 import io.streamwright.log.embedded.simulation.check.Checks;
 import org.apache.kafka.clients.consumer.CommitFailedException;
@@ -32,6 +33,7 @@ import io.streamwright.log.embedded.simulation.check.Checker;
 import org.junit.jupiter.api.Test;
 
 /** Guards against a simulation that passes only because some fault or protocol path never occurs. */
+@Tag("slow")
 class EveryFaultStrikesTest {
     private static final int SEEDS = 150;
 

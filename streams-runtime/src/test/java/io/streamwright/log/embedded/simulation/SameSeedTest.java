@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** A seed that fails can be looked at again: nothing but the seed decides what happens. */
+@Tag("process")
 class SameSeedTest {
     private static final int SEEDS = 10;
 

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.embedded.simulation.cluster.TaskClient;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>{@code -Dsim.from=S -Dsim.seeds=N} runs N seeds from S on; {@code -Dsim.seed=S} replays one and leaves its trace in a file.
  */
+@Tag("slow")
 class TransactionSimulationTest {
     /** Seeds that once found something, in the protocol or in the simulator. */
     private static final long[] ONCE_FAILED = {84, 104, 127, 345, 463, 1369, 1697, 1818, 2667, 2753};

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.simulation.scenario;
 
+import org.junit.jupiter.api.Tag;
 import static io.streamwright.log.embedded.simulation.cluster.Scenario.P0;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults that were met elsewhere when the coordinator's log took no writes while ids were being opened. */
+@Tag("slow")
 class UnavailableLogTest {
     private static final int A_DAY_MS = 86_400_000;
 
