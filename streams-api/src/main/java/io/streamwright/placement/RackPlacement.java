@@ -57,7 +57,7 @@ public final class RackPlacement {
     /** Returns whether a rack-aware strategy is configured and the racks of all processes and partitions are known. */
     public static boolean isPossible(ApplicationState application, AssignedTask.Type type) {
         if (RackStrategy.of(application) == RackStrategy.NONE) {
-            LOG.debug("racks are left out of account: rack.aware.assignment.strategy is none");
+            LOG.debug("rack-aware assignment is skipped: rack.aware.assignment.strategy is none");
             return false;
         }
         Stream<String> processes = application.kafkaStreamsStates(false).values().stream()
@@ -70,7 +70,7 @@ public final class RackPlacement {
         String unknown =
                 Stream.concat(processes, partitions).distinct().sorted().collect(Collectors.joining(", "));
         if (!unknown.isEmpty()) {
-            LOG.warn("racks are left out of account: not known is the rack of {}", unknown);
+            LOG.warn("rack-aware assignment is skipped: no rack is known for {}", unknown);
         }
         return unknown.isEmpty();
     }

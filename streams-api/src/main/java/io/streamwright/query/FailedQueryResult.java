@@ -30,7 +30,7 @@ final class FailedQueryResult<R> extends AbstractQueryResult<R> {
 
     @Override
     public @Nullable R getResult() {
-        throw new IllegalArgumentException("there is no answer, because of " + reason + ": " + message);
+        throw new IllegalArgumentException("the query has no result, as it failed with " + reason + ": " + message);
     }
 
     @Override

@@ -85,7 +85,7 @@ public class Position {
     /** Throws {@link UnsupportedOperationException}, because positions are mutable and cannot be hash keys. */
     @Override
     public int hashCode() {
-        throw new UnsupportedOperationException("a position can grow, so it cannot be a key");
+        throw new UnsupportedOperationException("a Position is mutable and cannot be a hash key");
     }
 
     @Override

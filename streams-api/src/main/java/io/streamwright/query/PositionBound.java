@@ -39,7 +39,7 @@ public class PositionBound {
     /** Throws {@link UnsupportedOperationException}, because positions are mutable and cannot be hash keys. */
     @Override
     public int hashCode() {
-        throw new UnsupportedOperationException("a bound has a position, so it cannot be a key");
+        throw new UnsupportedOperationException("a PositionBound is mutable and cannot be a hash key");
     }
 
     @Override

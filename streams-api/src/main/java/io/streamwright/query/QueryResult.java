@@ -21,7 +21,7 @@ public interface QueryResult<R> {
     static <R> QueryResult<R> forUnknownQueryType(Query<R> query, StateStore store) {
         return forFailure(
                 FailureReason.UNKNOWN_QUERY_TYPE,
-                "store " + store.name() + " of " + store.getClass() + " cannot answer "
+                "store " + store.name() + " of " + store.getClass() + " does not support "
                         + query.getClass().getName());
     }
 
@@ -35,8 +35,8 @@ public interface QueryResult<R> {
         return forFailure(
                 FailureReason.NOT_UP_TO_BOUND,
                 partition == null
-                        ? "the store is not open yet, so it is not up to " + positionBound
-                        : "partition " + partition + " is at " + currentPosition + ", which is not up to "
+                        ? "the store is not open yet, so it has not reached " + positionBound
+                        : "partition " + partition + " is at " + currentPosition + ", which has not reached "
                                 + positionBound);
     }
 

@@ -112,7 +112,7 @@ public class StateQueryRequest<R> {
     public Set<Integer> getPartitions() {
         Set<Integer> some = partitions;
         if (some == null) {
-            throw new IllegalStateException("all partitions are asked, whichever there are: see isAllPartitions()");
+            throw new IllegalStateException("the request is for all partitions: check isAllPartitions() first");
         }
         return some;
     }

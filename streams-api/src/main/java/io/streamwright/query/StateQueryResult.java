@@ -46,7 +46,7 @@ public class StateQueryResult<R> {
                 .filter(result -> result.isFailure() || result.getResult() != null)
                 .toList();
         if (given.size() > 1) {
-            throw new IllegalArgumentException("several partitions have answered: " + partitionResults);
+            throw new IllegalArgumentException("more than one partition has a result: " + partitionResults);
         }
         return given.isEmpty() ? null : given.get(0);
     }

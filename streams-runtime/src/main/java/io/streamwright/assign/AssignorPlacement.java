@@ -139,7 +139,7 @@ public final class AssignorPlacement implements TaskPlacement {
         try {
             known = ends.of(changelogs, sources);
         } catch (KafkaException e) {
-            LOG.warn("tasks are placed without knowing how much state each instance lacks: {}", e.toString());
+            LOG.warn("task lags are unavailable, assigning without them: {}", e.toString());
             return Map.of();
         }
         Map<TaskId, Long> sums = new HashMap<>();

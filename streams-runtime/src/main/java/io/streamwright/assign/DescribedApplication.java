@@ -34,7 +34,7 @@ final class DescribedApplication implements ApplicationState {
         for (ProcessDescription description : descriptions) {
             KafkaStreamsState other = processes.put(description.id(), new DescribedProcess(description, null));
             if (other != null) {
-                throw new IllegalArgumentException("process " + description.id() + " is there twice");
+                throw new IllegalArgumentException("process " + description.id() + " is listed twice");
             }
             processesWithLags.put(description.id(), new DescribedProcess(description, lags(description)));
         }

@@ -187,12 +187,12 @@ public final class GroupFormat {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             short version = in.readShort();
             if (version < 1) {
-                throw new SerializationException("version " + version + " is none of this library's");
+                throw new SerializationException("version " + version + " is not a Streamwright protocol version");
             }
             return fields.from(version, in);
         } catch (IOException | IllegalArgumentException | io.streamwright.errors.TaskIdFormatException e) {
             throw new SerializationException(
-                    "a member of the group speaks another language, " + bytes.length
+                    "cannot parse a group member's metadata of " + bytes.length
                             + " bytes: is an application of another kind running under the same application.id?",
                     e);
         }

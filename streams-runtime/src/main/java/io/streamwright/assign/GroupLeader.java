@@ -27,9 +27,7 @@ public final class GroupLeader {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLeader.class);
 
     private static final String REFUSAL =
-            "the instances at work run another program, whose sub-topologies read other topics or keep other stores. Compare"
-                    + " Topology.describe() of both; to change that, stop all instances before the first one starts with the new"
-                    + " program, or give it another application.id";
+            "the other instances run a different topology, whose sub-topologies read other topics or keep " + "other stores. Compare Topology.describe() of both; to change that, stop all instances before the" + " first one starts with the new topology, or give it another application.id";
     private static final Duration AT_ONCE = Duration.ofMillis(1);
 
     private final TaskPlacement placement;
@@ -61,7 +59,7 @@ public final class GroupLeader {
         if (strangers.isEmpty()) {
             return share(members);
         }
-        LOG.warn("instances {} run another program than the others, and are refused", strangers);
+        LOG.warn("instances {} are refused because their topology differs from the group's", strangers);
         Map<String, MemberState> alike = new HashMap<>(members);
         alike.keySet().removeAll(strangers);
         boolean leadsItsOwn = alike.values().stream()
@@ -106,7 +104,7 @@ public final class GroupLeader {
             standby.put(member, copies);
         });
         LOG.info(
-                "a round of {} instances, {}: tasks={} standbys={} moving={}",
+                "rebalance of {} instances, {}: tasks={} standbys={} moving={}",
                 members.size(),
                 reason(members, placed, holders.keySet()),
                 active,
@@ -147,11 +145,11 @@ public final class GroupLeader {
         });
         free.removeAll(held);
         if (!come.isEmpty()) {
-            return "as instances have come or come back: " + come;
+            return "because instances joined: " + come;
         }
         return free.isEmpty()
-                ? "as one has left that had no task, or one has asked to decide anew"
-                : "as tasks were let go, or their instance has left: " + free;
+                ? "because an idle instance left, or an instance requested it"
+                : "because tasks were released, or their instance left: " + free;
     }
 
     private static Map<String, Set<TaskId>> byHost(Map<String, MemberState> members, Map<String, Set<TaskId>> tasks) {

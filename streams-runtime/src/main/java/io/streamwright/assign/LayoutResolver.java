@@ -126,7 +126,7 @@ public final class LayoutResolver {
     private void changelog(String store, int partitions, Map<String, TopicSpec> internal) {
         StoreNode node = program.stores().get(store);
         if (node == null) {
-            throw new IllegalArgumentException("the program has no store " + store);
+            throw new IllegalArgumentException("the topology has no store " + store);
         }
         node.changelog()
                 .filter(TopicRef::internal)
@@ -142,7 +142,7 @@ public final class LayoutResolver {
             if (existing != wanted.partitions()) {
                 throw new MisconfiguredInternalTopicException(
                         "internal topic " + wanted.name() + " exists with " + existing
-                                + " partitions, but the program needs " + wanted.partitions()
+                                + " partitions, but the topology needs " + wanted.partitions()
                                 + " for its inputs " + plan.inputPartitions(any -> true) + ". "
                                 + remedy(wanted.name(), existing));
             }

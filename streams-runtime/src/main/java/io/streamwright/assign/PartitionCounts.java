@@ -160,7 +160,7 @@ final class PartitionCounts {
         }
         if (fixed.values().stream().distinct().count() > 1) {
             throw new TopologyException(
-                    "topics that are joined or merged by key need equally many partitions, but have: "
+                    "topics that are joined or merged by key need the same number of partitions, but have: "
                             + fixed.entrySet().stream()
                                     .map(entry -> entry.getKey() + "=" + entry.getValue())
                                     .collect(Collectors.joining(", "))

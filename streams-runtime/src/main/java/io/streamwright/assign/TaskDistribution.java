@@ -121,7 +121,7 @@ public final class TaskDistribution {
     }
 
     private static String fault(AssignmentError error, Set<TaskId> tasks) {
-        return "gave a wrong assignment, error=" + error + " tasks=" + tasks;
+        return "returned an invalid assignment, error=" + error + " tasks=" + tasks;
     }
 
     private static Optional<String> missing(ApplicationState application, TaskAssignment answer) {

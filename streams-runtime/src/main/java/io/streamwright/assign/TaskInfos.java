@@ -52,7 +52,7 @@ public final class TaskInfos {
         for (String name : task.subTopology().stores()) {
             StoreNode store = program.stores().get(name);
             if (store == null) {
-                throw new IllegalArgumentException("the program has no store " + name);
+                throw new IllegalArgumentException("the topology has no store " + name);
             }
             store.changelog()
                     .map(topic -> new TopicPartition(

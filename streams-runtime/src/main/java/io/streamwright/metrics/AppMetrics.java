@@ -144,7 +144,7 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
 
     private static Map<String, String> tagsOf(String scope, String entity, String... more) {
         if (more.length % 2 != 0) {
-            throw new IllegalArgumentException("tags are keys and values in turns, but " + more.length + " were given: "
+            throw new IllegalArgumentException("tags must be key-value pairs, but " + more.length + " were given: "
                     + String.join(", ", more));
         }
         Map<String, String> tags = new LinkedHashMap<>();

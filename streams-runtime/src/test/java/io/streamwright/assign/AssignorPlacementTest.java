@@ -161,7 +161,7 @@ class AssignorPlacementTest {
     @Test
     void assignor_isConfiguredAskedAndTold() {
         settings.put(StreamsConfig.TASK_ASSIGNOR_CLASS_CONFIG, Listening.class.getName());
-        settings.put("of.the.program", "x");
+        settings.put("user.setting", "x");
 
         Map<String, Set<TaskId>> placed = place(Map.of(
                 "m1", member(1, Set.of(new TaskId(0, 0), new TaskId(1, 0)), Map.of()),
@@ -171,7 +171,7 @@ class AssignorPlacementTest {
                 .isEqualTo(Map.of("m1", Set.of(new TaskId(0, 0), new TaskId(1, 0)), "m2", Set.of(new TaskId(0, 1))));
         assertThat(HEARD).hasSize(1);
         Heard heard = HEARD.get(0);
-        assertThat(heard.configs().get("of.the.program")).isEqualTo("x");
+        assertThat(heard.configs().get("user.setting")).isEqualTo("x");
         assertThat(heard.error()).isEqualTo(TaskAssignor.AssignmentError.NONE);
         Map<String, List<TopicPartition>> partitions = new HashMap<>();
         heard.assignment()

@@ -51,7 +51,7 @@ final class GroupLeaderTest {
         int more = 0;
         while (round(leader, held)) {
             more++;
-            assertThat(more).as("rounds until it rests").isLessThan(4);
+            assertThat(more).as("rebalances until it is stable").isLessThan(4);
         }
         assertThat(held.values().stream().flatMap(Set::stream)).containsExactlyInAnyOrderElementsOf(TASKS);
         int fewest = held.values().stream().mapToInt(Set::size).min().orElseThrow();
@@ -117,10 +117,10 @@ final class GroupLeaderTest {
         Map<String, MemberState> known = Map.of("a", state(Set.of()), "b", state(Set.of()));
 
         assertThat(GroupLeader.reason(Map.of("a", state(Set.of()), "b", late), placed, Set.of()))
-                .isEqualTo("as instances have come or come back: [b]");
+                .isEqualTo("because instances joined: [b]");
         assertThat(GroupLeader.reason(known, placed, Set.of(TASKS.get(0))))
-                .isEqualTo("as tasks were let go, or their instance has left: [0_1]");
-        assertThat(GroupLeader.reason(known, placed, Set.copyOf(TASKS))).contains("asked to decide anew");
+                .isEqualTo("because tasks were released, or their instance left: [0_1]");
+        assertThat(GroupLeader.reason(known, placed, Set.copyOf(TASKS))).contains("requested it");
     }
 
     @Example
@@ -173,7 +173,7 @@ final class GroupLeaderTest {
                 Duration.ofSeconds(3),
                 "why",
                 Set.of("orders-1", "orders-2"),
-                "another program");
+                "a different topology");
 
         assertThat(GroupFormat.readState(GroupFormat.write(state))).isEqualTo(state);
         assertThat(GroupFormat.readPart(GroupFormat.write(part, "mine"), "mine"))
@@ -190,15 +190,15 @@ final class GroupLeaderTest {
         GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
 
         Map<String, MemberAssignment> parts = leader.lead(Map.of(
-                "at work", running("mine", 7, Set.copyOf(TASKS)),
+                "running", running("mine", 7, Set.copyOf(TASKS)),
                 "earlier version", running("", 7, Set.of()),
                 "newcomer", running("other", -1, Set.of())));
 
         assertThat(parts.get("newcomer").refusal()).contains("Topology.describe()");
         assertThat(parts.get("newcomer").active()).isEmpty();
-        assertThat(parts.get("at work").refusal()).isEmpty();
+        assertThat(parts.get("running").refusal()).isEmpty();
         assertThat(parts.get("earlier version").refusal()).isEmpty();
-        assertThat(parts.get("at work").active()).isNotEmpty();
+        assertThat(parts.get("running").active()).isNotEmpty();
     }
 
     @Example
@@ -206,11 +206,11 @@ final class GroupLeaderTest {
         GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS.subList(0, 1)), Set::of, Clock.system(), "mine");
 
         Map<String, MemberAssignment> parts = leader.lead(
-                Map.of("at work", running("other", 7, Set.copyOf(TASKS)), "leader", running("mine", -1, Set.of())));
+                Map.of("running", running("other", 7, Set.copyOf(TASKS)), "leader", running("mine", -1, Set.of())));
 
         assertThat(parts.get("leader").refusal()).isNotEmpty();
-        assertThat(parts.get("at work").refusal()).isEmpty();
-        assertThat(parts.get("at work").active()).containsExactlyInAnyOrderElementsOf(TASKS);
+        assertThat(parts.get("running").refusal()).isEmpty();
+        assertThat(parts.get("running").active()).containsExactlyInAnyOrderElementsOf(TASKS);
     }
 
     @Example

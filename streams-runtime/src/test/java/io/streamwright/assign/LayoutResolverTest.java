@@ -269,7 +269,7 @@ class LayoutResolverTest {
 
         assertThatThrownBy(() -> plan(repartitioned(OptionalInt.empty())))
                 .isInstanceOf(MisconfiguredInternalTopicException.class)
-                .hasMessageContaining("app-by-key-repartition exists with 3 partitions, but the program needs 4")
+                .hasMessageContaining("app-by-key-repartition exists with 3 partitions, but the topology needs 4")
                 .hasMessageContaining("reset the application");
     }
 

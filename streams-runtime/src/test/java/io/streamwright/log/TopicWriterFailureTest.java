@@ -75,7 +75,7 @@ final class TopicWriterFailureTest {
     @Test
     void commitWhoseAnswerIsLost_letsOnlyANewWriterGoOn() {
         // given
-        KafkaException lostAnswer = new KafkaStorageException("the answer is lost");
+        KafkaException lostAnswer = new KafkaStorageException("the response is lost");
         try (TopicWriter<String, String> writer = open()) {
             writer.write("a", "one");
             log.lostAnswers.add(lostAnswer);

@@ -76,8 +76,8 @@ class CommitReplyLostTest {
                         } else {
                             asked.ofWriter(STRUCK);
                         }
-                        asked.fail(() -> new TimeoutException("no answer to the question"));
-                        throw new TimeoutException("no answer to the commit");
+                        asked.fail(() -> new TimeoutException("no response to the request"));
+                        throw new TimeoutException("no response to the commit");
                     });
             // when
             words.write();
@@ -100,7 +100,7 @@ class CommitReplyLostTest {
                     .ofWriter(STRUCK)
                     .afterItTookEffect()
                     .times(losses)
-                    .fail(() -> new TimeoutException("no answer to the commit"));
+                    .fail(() -> new TimeoutException("no response to the commit"));
             for (int loss = 1; loss <= losses; loss++) {
                 words.write();
                 lost.awaitFired(loss, AppHarness.LONG);
@@ -139,7 +139,7 @@ class CommitReplyLostTest {
         Fault lost = log.at(LogCall.COMMIT)
                 .ofWriter(STRUCK)
                 .afterItTookEffect()
-                .holdThenFail(() -> new TimeoutException("no answer to the commit"));
+                .holdThenFail(() -> new TimeoutException("no response to the commit"));
         words.write();
         lost.awaitFired(AppHarness.LONG);
         // when the task is to close, it waits for the answer
@@ -160,7 +160,7 @@ class CommitReplyLostTest {
             Fault struck = log.at(LogCall.COMMIT)
                     .ofWriter(STRUCK)
                     .afterItTookEffect()
-                    .holdThenFail(() -> new TimeoutException("no answer to the commit"));
+                    .holdThenFail(() -> new TimeoutException("no response to the commit"));
             // when its answer does not come, the other task commits again and again
             words.write();
             struck.awaitFired(AppHarness.LONG);
@@ -189,7 +189,7 @@ class CommitReplyLostTest {
     private void outputIsExactlyOnce(FaultBuilder commit, int openings) throws InterruptedException {
         // given both tasks have committed before
         try (StreamsApp app = startCaughtUp()) {
-            Fault struck = commit.fail(() -> new TimeoutException("no answer to the commit"));
+            Fault struck = commit.fail(() -> new TimeoutException("no response to the commit"));
             // when
             int before = other.committed();
             words.write();

@@ -79,14 +79,14 @@ final class ResumeOnEngineTest {
 
     private static Map<String, Consumer<StreamsBuilder>> ours() {
         Map<String, Consumer<StreamsBuilder>> programs = new LinkedHashMap<>();
-        programs.put("C063 one of three branches fails", builder -> {
+        programs.put("one of three branches fails", builder -> {
             KStream<String, String> stream = builder.stream("in");
             stream.to("out1");
             stream.mapValues(ResumeOnEngineTest::explode).to("out2");
             stream.to("out3");
         });
         programs.put(
-                "C063 fails below a count",
+                "fails below a count",
                 builder -> builder.<String, String>stream("in")
                         .groupByKey()
                         .count(Materialized.as("counts"))
@@ -94,7 +94,7 @@ final class ResumeOnEngineTest {
                         .mapValues(ResumeOnEngineTest::explodeAtTwo)
                         .to("out1"));
         programs.put(
-                "C063 aggregator fails",
+                "aggregator fails",
                 builder -> builder.<String, String>stream("in")
                         .groupByKey()
                         .aggregate(() -> "", (key, value, text) -> text + explode(value))
@@ -107,7 +107,7 @@ final class ResumeOnEngineTest {
             stream.to("out2");
         });
         programs.put(
-                "C061 punctuator fails after it forwarded",
+                "punctuator fails after it forwarded",
                 builder -> builder.<String, String>stream("in")
                         .process(Ticking::new)
                         .to("out1"));
@@ -131,14 +131,14 @@ final class ResumeOnEngineTest {
 
     private static Map<String, Consumer<org.apache.kafka.streams.StreamsBuilder>> theirs() {
         Map<String, Consumer<org.apache.kafka.streams.StreamsBuilder>> programs = new LinkedHashMap<>();
-        programs.put("C063 one of three branches fails", builder -> {
+        programs.put("one of three branches fails", builder -> {
             org.apache.kafka.streams.kstream.KStream<String, String> stream = builder.stream("in");
             stream.to("out1");
             stream.mapValues(ResumeOnEngineTest::explode).to("out2");
             stream.to("out3");
         });
         programs.put(
-                "C063 fails below a count",
+                "fails below a count",
                 builder -> builder.<String, String>stream("in")
                         .groupByKey()
                         .count(org.apache.kafka.streams.kstream.Materialized.as("counts"))
@@ -146,7 +146,7 @@ final class ResumeOnEngineTest {
                         .mapValues(ResumeOnEngineTest::explodeAtTwo)
                         .to("out1"));
         programs.put(
-                "C063 aggregator fails",
+                "aggregator fails",
                 builder -> builder.<String, String>stream("in")
                         .groupByKey()
                         .aggregate(() -> "", (key, value, text) -> text + explode(value))
@@ -159,7 +159,7 @@ final class ResumeOnEngineTest {
             stream.to("out2");
         });
         programs.put(
-                "C061 punctuator fails after it forwarded",
+                "punctuator fails after it forwarded",
                 builder -> builder.<String, String>stream("in")
                         .process(TheirTicking::new)
                         .to("out1"));

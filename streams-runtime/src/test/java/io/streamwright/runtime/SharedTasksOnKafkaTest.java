@@ -40,7 +40,7 @@ final class SharedTasksOnKafkaTest extends SharedTasksFixture {
         StreamsApp back = prepare(other.build(), "first");
         back.start();
 
-        assertThat(AppHarness.awaitFailure(back)).hasMessageContaining("run another program");
+        assertThat(AppHarness.awaitFailure(back)).hasMessageContaining("run a different topology");
         awaitShare(second, PARTITIONS);
         write();
         awaitCaughtUp(second);

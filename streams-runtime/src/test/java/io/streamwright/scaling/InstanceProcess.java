@@ -99,7 +99,7 @@ final class InstanceProcess implements AutoCloseable {
                     .start()
                     .waitFor();
             if (code != 0) {
-                throw new IllegalStateException("kill -" + signal + " of instance " + name + " answered " + code);
+                throw new IllegalStateException("kill -" + signal + " of instance " + name + " responded " + code);
             }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

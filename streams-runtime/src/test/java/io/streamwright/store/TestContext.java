@@ -64,7 +64,7 @@ record TestContext(Path directory, Serde<?> defaultKeySerde, Serde<?> defaultVal
 
     @Override
     public StreamsMetrics metrics() {
-        throw new UnsupportedOperationException("no store of the house measures anything");
+        throw new UnsupportedOperationException("no built-in store measures anything");
     }
 
     @Override

@@ -285,7 +285,7 @@ final class DriverTransactionsTest {
     void faultsOfEveryKind_leaveEachRecordOnce_andTheWallClockAlone() {
         try (TopologyTestDriver driver = driver(counts(true))) {
             // given
-            driver.faults().at(LogCall.COMMIT).afterItTookEffect().fail(() -> new TimeoutException("no answer"));
+            driver.faults().at(LogCall.COMMIT).afterItTookEffect().fail(() -> new TimeoutException("no response"));
             driver.faults().at(LogCall.APPEND).skip(1).fail(() -> new ProducerFencedException("somebody else"));
             driver.faults().at(LogCall.ADD_OFFSETS).skip(2).times(3).fail(() -> new TimeoutException("busy"));
             driver.faults().at(LogCall.POLL).skip(3).times(2).fail(() -> new TimeoutException("busy"));

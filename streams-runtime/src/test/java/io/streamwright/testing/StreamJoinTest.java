@@ -130,9 +130,9 @@ final class StreamJoinTest {
                 right("k", "r", 100),
                 right("z", "z", 106),
                 left("k", "l", 0),
-                left("j", "alone", 0));
+                left("j", "unmatched", 0));
         // then it has its results at once, and all of them
-        assertThat(results).containsExactly(List.of(), List.of(), List.of("k=l+r@100"), List.of("j=alone+null@0"));
+        assertThat(results).containsExactly(List.of(), List.of(), List.of("k=l+r@100"), List.of("j=unmatched+null@0"));
     }
 
     @Test

@@ -71,7 +71,7 @@ abstract class TransactionFixture {
         transaction.open(1);
         participant.consumed = 5;
         transaction.commit(1);
-        log.commit.completeExceptionally(new TimeoutException("no answer"));
+        log.commit.completeExceptionally(new TimeoutException("no response"));
         deliver();
     }
 

@@ -45,7 +45,7 @@ public final class TaskAssignmentUtils {
             assigned.add(process);
             for (AssignedTask task : assignment.tasks().values()) {
                 if (!applicationState.allTasks().containsKey(task.id())) {
-                    LOG.error("task {} of process {} is not one of the application", task, process);
+                    LOG.error("task {} of process {} is not a task of the application", task, process);
                     return AssignmentError.UNKNOWN_TASK_ID;
                 }
                 if (task.type() == AssignedTask.Type.STANDBY) {
@@ -79,7 +79,7 @@ public final class TaskAssignmentUtils {
         Set<ProcessId> unknown = new TreeSet<>(assigned);
         unknown.removeAll(known);
         if (!unknown.isEmpty()) {
-            LOG.error("processes {} have an assignment, but are not of the application", unknown);
+            LOG.error("processes {} have an assignment, but do not belong to the application", unknown);
             return AssignmentError.UNKNOWN_PROCESS_ID;
         }
         return AssignmentError.NONE;
@@ -258,7 +258,7 @@ public final class TaskAssignmentUtils {
                             : Stream.of(StreamsConfig.RACK_AWARE_ASSIGNMENT_NON_OVERLAP_COST_CONFIG));
             String names = missing.collect(Collectors.joining(", "));
             if (!names.isEmpty()) {
-                LOG.warn("racks are left out of account: set {}", names);
+                LOG.warn("rack-aware assignment is skipped: set {}", names);
             }
             return names.isEmpty();
         }

@@ -94,7 +94,7 @@ final class StreamOperatorsTest {
     @Test
     void exceptionOfTheProgram_comesOutUnchanged() {
         // given
-        IllegalStateException failure = new IllegalStateException("of the program");
+        IllegalStateException failure = new IllegalStateException("from user code");
         FixedKeyProcessor<String, String, Object> map =
                 fixed(MapRecordValues.<String, String, String>with((key, value) -> {
                     throw failure;

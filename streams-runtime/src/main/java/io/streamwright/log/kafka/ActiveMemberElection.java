@@ -66,8 +66,7 @@ final class ActiveMemberElection implements GroupParticipant {
     public void assigned(int generation, byte[] part) {
         if (part.length < 2 || part[0] != FORMAT || part[1] != AT_WORK) {
             throw new GroupMaxSizeReachedException("group " + groupId
-                    + " has another member at work, and one at a time can be: close it first, or use another application"
-                    + " id");
+                    + " allows one active member and already has one: close it first, or use another application id");
         }
         lastGeneration = generation;
     }

@@ -119,7 +119,7 @@ final class DeletedTopics {
         if (!deleted.isEmpty()) {
             throw new UnknownTopicOrPartitionException(
                     "topics that are read were deleted: " + String.join(", ", deleted)
-                            + "; create them again, or stop the application and take them out of it");
+                            + "; create them again, or stop the application and remove them from the topology");
         }
     }
 }

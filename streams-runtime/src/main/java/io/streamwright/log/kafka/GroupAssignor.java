@@ -20,7 +20,7 @@ import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
  */
 public final class GroupAssignor implements ConsumerPartitionAssignor, Configurable {
     /** The setting that holds the {@link Rounds} of the consumer's member. */
-    static final String ROUNDS = "streamwright.member.rounds";
+    static final String ROUNDS = "streamwright.member.rebalances";
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 

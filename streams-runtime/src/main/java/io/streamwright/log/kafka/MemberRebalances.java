@@ -58,7 +58,7 @@ final class MemberRebalances implements GroupAssignor.Rounds {
     ConsumerGroupMetadata place() {
         ConsumerGroupMetadata last = place;
         if (last == null) {
-            throw new IllegalStateException("the group's first round has not ended yet");
+            throw new IllegalStateException("the group's first rebalance has not completed yet");
         }
         return last;
     }

@@ -55,17 +55,14 @@ final class OtherMembers {
             isWaiting = true;
             metNanos = clock.nanoTime();
             LOG.warn(
-                    "group {} has members that run on something else than this library: {}. If these instances were stopped without"
-                            + " leaving the group, as KafkaStreams.close() does, this one joins when their sessions are over, and waits"
-                            + " {} s at most. To save the time, close them with CloseOptions.groupMembershipOperation(LEAVE_GROUP), or"
-                            + " remove them with Admin.removeMembersFromConsumerGroup",
+                    "group {} has members that are not Streamwright instances: {}. If these instances were stopped " + "without leaving the group, as KafkaStreams.close() does, this one joins when their sessions are " + "over, and waits {} s at most. To save the time, close them with " + "CloseOptions.groupMembershipOperation(LEAVE_GROUP), or remove them with " + "Admin.removeMembersFromConsumerGroup",
                     groupId,
                     names.get(),
                     limit.toSeconds());
         } else if (clock.nanoTime() - metNanos > limit.toNanos()) {
             isWaiting = false;
             throw new InconsistentGroupProtocolException(
-                    "group " + groupId + " has members at work that run on something else than this library: "
+                    "group " + groupId + " has running members that are not Streamwright instances: "
                             + names.get()
                             + "; an application runs on Kafka Streams or here, never on both: stop these instances first, or"
                             + " use another application.id",

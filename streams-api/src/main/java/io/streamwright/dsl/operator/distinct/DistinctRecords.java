@@ -67,7 +67,7 @@ public final class DistinctRecords<K extends @Nullable Object, V extends @Nullab
         TimestampedWindowStore<I, byte[]> store = Objects.requireNonNull(passed, "store of a distinct stream");
         I identity = identities.apply(record.key(), record.value());
         if (identity == null) {
-            DroppedRecords.report(logger, context(), "it has no identity by which it could be told from others");
+            DroppedRecords.report(logger, context(), "the record has no id to deduplicate by");
             return;
         }
         long timestamp = record.timestamp();
@@ -76,7 +76,7 @@ public final class DistinctRecords<K extends @Nullable Object, V extends @Nullab
             DroppedRecords.late(
                     logger,
                     context(),
-                    "it is too late to be told from a duplicate: timestamp=" + timestamp + " newest=" + time.timeMs()
+                    "the record is too late to be deduplicated: timestamp=" + timestamp + " newest=" + time.timeMs()
                             + " lateness=" + distinctness.latenessMs());
             return;
         }

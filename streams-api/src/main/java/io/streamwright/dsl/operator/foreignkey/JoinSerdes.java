@@ -50,9 +50,9 @@ public record JoinSerdes<K, V, KO>(
             byte[] bytes = serde.serializer().serialize(topic, headers, data);
             if (bytes == null) {
                 throw new StreamsException("serializer "
-                        + serde.serializer().getClass().getName() + " made nothing of "
+                        + serde.serializer().getClass().getName() + " returned null for "
                         + data.getClass().getName()
-                        + " for " + topic + ": what is not null needs bytes");
+                        + " for " + topic + ": only null may be serialized as null");
             }
             return bytes;
         }
@@ -61,7 +61,7 @@ public record JoinSerdes<K, V, KO>(
             T data = serde.deserializer().deserialize(topic, headers, bytes);
             if (data == null) {
                 throw new StreamsException("deserializer "
-                        + serde.deserializer().getClass().getName() + " made nothing of " + bytes.length + " bytes for "
+                        + serde.deserializer().getClass().getName() + " returned null for " + bytes.length + " bytes for "
                         + topic);
             }
             return data;

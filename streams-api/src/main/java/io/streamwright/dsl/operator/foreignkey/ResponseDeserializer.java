@@ -34,7 +34,7 @@ public final class ResponseDeserializer<V> implements Deserializer<SubscriptionR
 
     @Override
     public SubscriptionResponse<V> deserialize(String topic, byte[] data) {
-        throw new UnsupportedOperationException("answers to subscriptions are deserialized with headers only");
+        throw new UnsupportedOperationException("subscription responses are deserialized with headers only");
     }
 
     @Override
@@ -70,7 +70,7 @@ public final class ResponseDeserializer<V> implements Deserializer<SubscriptionR
     }
 
     private static SerializationException malformed(String topic, String why) {
-        return new SerializationException("record of topic " + topic + " is no answer to a subscription: " + why);
+        return new SerializationException("record of topic " + topic + " is not a subscription response: " + why);
     }
 
     @Override

@@ -87,6 +87,6 @@ public final class SubscriptionSerde implements Serde<Subscription> {
     }
 
     private static SerializationException malformed(String topic, String why) {
-        return new SerializationException("record of topic " + topic + " is no subscription to a row: " + why);
+        return new SerializationException("record of topic " + topic + " is not a foreign-key subscription: " + why);
     }
 }

@@ -62,7 +62,7 @@ public final class JoinTables extends ContextualProcessor<Object, Change<Object>
     @Override
     public void process(Record<Object, Change<Object>> update) {
         if (!update.value().latest()) {
-            DroppedRecords.superseded(logger, context(), "a join of tables takes the newest versions of rows only");
+            DroppedRecords.superseded(logger, context(), "a table join ignores out-of-order updates of a versioned table");
         } else if (!rule.sharedTables.isEmpty()) {
             context().forward(update.withValue(new JoinSharedTable.SideUpdate(this, update)));
         } else {

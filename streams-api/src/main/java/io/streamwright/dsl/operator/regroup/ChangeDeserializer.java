@@ -39,7 +39,7 @@ public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, Def
 
     @Override
     public Change<V> deserialize(String topic, byte[] data) {
-        throw new UnsupportedOperationException("updates of groups are deserialized with headers only");
+        throw new UnsupportedOperationException("updates of a grouped table are deserialized with headers only");
     }
 
     @Override
@@ -79,13 +79,13 @@ public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, Def
                 return length;
             }
         }
-        throw malformed(topic, "the length of its new value does not end");
+        throw malformed(topic, "the length of its new value is malformed");
     }
 
     private V value(String topic, Headers headers, ByteBuffer body, int length) {
         if (values == null) {
             throw new ConfigException("no value serde for repartition topic " + repartitionTopic
-                    + ": pass one by Grouped, or configure default.value.serde");
+                    + ": pass one with Grouped, or configure default.value.serde");
         }
         byte[] bytes = new byte[length];
         body.get(bytes);
@@ -93,7 +93,7 @@ public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, Def
     }
 
     private static SerializationException malformed(String topic, String why) {
-        return new SerializationException("record of repartition topic " + topic + " is no update of a group: " + why);
+        return new SerializationException("record of repartition topic " + topic + " is not an update of a grouped table: " + why);
     }
 
     @Override

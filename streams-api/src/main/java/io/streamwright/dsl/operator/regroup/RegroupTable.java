@@ -42,7 +42,7 @@ public final class RegroupTable<K, V, KOut, VOut> extends ContextualProcessor<K,
             throw new StreamsException("a row without a key cannot be grouped: a table operator upstream forwarded it");
         }
         if (!record.value().latest()) {
-            DroppedRecords.superseded(logger, context(), "a grouping of rows takes their newest versions only");
+            DroppedRecords.superseded(logger, context(), "groupBy ignores out-of-order updates of a versioned table");
             return;
         }
         KeyValue<KOut, VOut> joined = selected(record.key(), record.value().newValue());

@@ -69,7 +69,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
         }
         if (opened.records() > 0) {
             logger.info(
-                    "task={} node={} updates wait for stream time: records={} bytes={} streamTime={} firstPassedOnAt={}",
+                    "task={} node={} updates wait for stream time: records={} bytes={} streamTime={} nextEmitAt={}",
                     context.taskId(),
                     rule.node,
                     opened.records(),
@@ -145,7 +145,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
             return windowed.window().end();
         }
         throw new StreamsException(rule.node + " waits for windows to close, but the table's key " + record.key()
-                + " has no window: hold its updates back with Suppressed.untilTimeLimit");
+                + " has no window: use Suppressed.untilTimeLimit");
     }
 
     private boolean isTooFull(TimeOrderedBuffer<K, V> waiting) {
@@ -157,11 +157,11 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     }
 
     private String full(TimeOrderedBuffer<K, V> waiting) {
-        return rule.node + " holds back more than its buffer may: records " + waiting.records() + "/"
+        return rule.node + " exceeded its buffer limit: records " + waiting.records() + "/"
                 + limit(rule.limits.maxRecords()) + ", bytes " + waiting.bytes() + "/" + limit(rule.limits.maxBytes())
                 + ", stream time " + clock().timeMs() + ", the first is due at "
                 + (waiting.firstTimeMs() + rule.waitMs)
-                + "; raise the limit, or let the earliest leave before their time with emitEarlyWhenFull()";
+                + "; raise the limit, or emit the oldest updates early with emitEarlyWhenFull()";
     }
 
     private static String limit(long limit) {

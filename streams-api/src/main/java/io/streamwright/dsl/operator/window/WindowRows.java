@@ -106,7 +106,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         DroppedRecords.late(
                 logger,
                 context,
-                window + " is closed: timestamp=" + record.timestamp() + ", and stream time less the grace period is "
+                window + " is closed: timestamp=" + record.timestamp() + ", and stream time minus the grace period is "
                         + closeMs);
     }
 

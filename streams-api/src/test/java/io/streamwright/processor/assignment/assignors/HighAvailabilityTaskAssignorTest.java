@@ -94,7 +94,7 @@ class HighAvailabilityTaskAssignorTest {
         while (followUp(answer).isPresent()) {
             assertThat(followUp(answer))
                     .contains(NOW.plusMillis(application.configs().probingRebalanceIntervalMs()));
-            assertThat(++rounds).as("rounds").isLessThanOrEqualTo(limit);
+            assertThat(++rounds).as("rebalances").isLessThanOrEqualTo(limit);
             application = application.after(answer, 0, AssignmentCases.FAR_BEHIND);
             answer = assignor.assign(application);
         }

@@ -57,7 +57,7 @@ public record AclFailures(String principal) {
 
     private String lacks(String operation, String resource) {
         return principal + " lacks " + operation + " on " + resource
-                + ": give it that right, for example with kafka-acls.sh";
+                + ": grant that ACL, for example with kafka-acls.sh";
     }
 
     private static RuntimeException explained(RuntimeException explanation, RuntimeException failure) {

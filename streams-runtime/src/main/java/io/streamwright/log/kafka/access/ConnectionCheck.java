@@ -37,8 +37,7 @@ public final class ConnectionCheck {
         SETTINGS.put(IllegalSaslStateException.class, "security.protocol, which is not that of the listener");
         SETTINGS.put(
                 SslAuthenticationException.class,
-                "ssl.truststore.location, which must hold who signed the brokers' certificates, and"
-                        + " ssl.keystore.location if brokers ask for one");
+                "ssl.truststore.location, which must hold the CA that signed the brokers' " + "certificates, and ssl.keystore.location if brokers ask for one");
         SETTINGS.put(AuthenticationException.class, "the sasl and ssl settings");
     }
 
@@ -92,7 +91,7 @@ public final class ConnectionCheck {
             } catch (TimeoutException silence) {
                 String found = lookAround();
                 if (clock.nanoTime() - startNanos > limit.toNanos()) {
-                    throw new TimeoutException("no broker answers: " + found + "; check bootstrap.servers", silence);
+                    throw new TimeoutException("no broker responds: " + found + "; check bootstrap.servers", silence);
                 }
             }
         }

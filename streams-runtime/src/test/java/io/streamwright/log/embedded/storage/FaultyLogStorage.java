@@ -59,7 +59,7 @@ public final class FaultyLogStorage implements LogStorage {
             syncedWrites = writes.size();
         }
         if (failure == Failure.ANSWER_LOST) {
-            throw new KafkaStorageException("/faulty: no answer");
+            throw new KafkaStorageException("/faulty: no response");
         }
     }
 

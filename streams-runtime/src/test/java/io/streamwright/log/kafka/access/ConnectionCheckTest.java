@@ -30,7 +30,7 @@ final class ConnectionCheckTest {
                 new ConnectionCheck(ADDRESS, Map.of("default.api.timeout.ms", "10000"), brokers::ask, brokers);
         assertThatThrownBy(contact::ensure)
                 .isInstanceOf(TimeoutException.class)
-                .hasMessageContainingAll("no broker answers", ADDRESS, "bootstrap.servers");
+                .hasMessageContainingAll("no broker responds", ADDRESS, "bootstrap.servers");
         assertThat(brokers.now).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(15));
     }
 
@@ -42,7 +42,7 @@ final class ConnectionCheckTest {
         void ask(int timeoutMs) {
             if (now.compareTo(backAt) < 0) {
                 now = now.plusMillis(timeoutMs);
-                throw new TimeoutException("no answer");
+                throw new TimeoutException("no response");
             }
         }
 

@@ -61,7 +61,7 @@ public record BrokenRule(String name, Protocol protocol, Supplier<Checks> checks
                         new StableOffsetIsTheEnd(),
                         "S1DecisionIsDurableAndFinal"),
                 checked(
-                        "a commit that is asked for again, as its answer was lost, aborts what is committed",
+                        "a commit that is asked for again, as its response was lost, aborts what is committed",
                         new RepeatedEndAborts(),
                         "S1DecisionIsDurableAndFinal"),
                 checked(

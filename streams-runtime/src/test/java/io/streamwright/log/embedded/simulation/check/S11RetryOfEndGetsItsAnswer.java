@@ -55,7 +55,7 @@ final class S11RetryOfEndGetsItsAnswer implements Checker {
         unless(
                 wasGranted || isForgotten || !wasDecidedSo || !isLatest,
                 this,
-                "%s %s: answered %s, and decided is %s",
+                "%s %s: given %s, and decided is %s",
                 producer,
                 end,
                 outcome,

@@ -27,7 +27,7 @@ final class S4ForeignMarkerIsRefused implements Checker {
             unless(
                     key.producerId() != named.producerId() || key.dataEpoch() >= named.dataEpoch(),
                     this,
-                    "%s comes to %s where %s is open, and is answered %s",
+                    "%s comes to %s where %s is open, and is given %s",
                     marker,
                     before.id(),
                     open,

@@ -48,7 +48,7 @@ public final class Node extends Endpoint {
     void lead(int shard, int epoch) {
         ShardLeader former = leaders.get(shard);
         if (former != null) {
-            former.stepDown("it is appointed anew");
+            former.stepDown("it is re-elected");
         }
         ShardLeader leader = new ShardLeader(world, this, world.log(shard), epoch);
         leaders.put(shard, leader);

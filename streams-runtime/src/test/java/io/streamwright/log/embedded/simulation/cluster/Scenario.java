@@ -245,7 +245,7 @@ public final class Scenario {
     }
 
     static <O> O present(Optional<O> answer) {
-        return answer.orElseThrow(() -> new AssertionError("no answer"));
+        return answer.orElseThrow(() -> new AssertionError("no response"));
     }
 
     private OptionalInt leaderOf(Participant participant) {

@@ -165,7 +165,7 @@ class TimeoutFaultsTest {
                 Stream.of(
                         Arguments.of(situation("nothing", (scenario, client) -> {}), granted),
                         Arguments.of(
-                                situation("an abort whose answer was lost", (scenario, client) -> {
+                                situation("an abort whose response was lost", (scenario, client) -> {
                                     Network.Held answers = scenario.holdReplies(Subject.END);
                                     assertThat(client.tryToEnd(TransactionEnd.ABORT))
                                             .isEmpty();
