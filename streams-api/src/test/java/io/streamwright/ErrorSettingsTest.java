@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ErrorSettingsTest {
 
-    /** Notes what it was configured with. */
+    /** Records its configuration. */
     public static class NotingHandler implements TransactionErrorHandler {
         final List<Map<String, ?>> configured = new ArrayList<>();
 
@@ -75,7 +75,7 @@ final class ErrorSettingsTest {
     }
 
     @Test
-    void withoutSettings_theHandlersOfTheHouseDecide() {
+    void withoutSettings_theBuiltInHandlersDecide() {
         // when
         StreamsConfig config = config(Map.of());
         // then

@@ -17,7 +17,7 @@ import org.apache.kafka.streams.processor.api.WrappedProcessorSupplier;
 import org.apache.kafka.streams.state.StoreBuilder;
 import org.apache.kafka.streams.state.Stores;
 
-/** {@link RecordingWrapper} for Kafka Streams, which makes it itself: what it writes down is of the thread that builds. */
+/** {@link RecordingWrapper} for Kafka Streams. Records per thread, because the library instantiates it. */
 public final class KafkaRecordingWrapper implements ProcessorWrapper {
     private static final ThreadLocal<List<String>> CALLS = ThreadLocal.withInitial(ArrayList::new);
 

@@ -26,31 +26,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a processor wrapper is asked to wrap is the same as in Kafka Streams, for every program. */
+/** A processor wrapper is given the same processors as in Kafka Streams, for every fixture. */
 final class ProcessorWrapperDifferentialTest {
 
-    static Stream<Arguments> programs() {
+    static Stream<Arguments> topologies() {
         return Topologies.all().keySet().stream()
                 .flatMap(name -> Stream.of("none", "all").map(optimization -> Arguments.of(name, optimization)));
     }
 
     @ParameterizedTest(name = "{0}, optimization={1}")
-    @MethodSource("programs")
-    void processorsAndTheirStores_areOfferedAsInKafkaStreams(String program, String optimization) {
+    @MethodSource("topologies")
+    void processorsAndTheirStores_areOfferedAsInKafkaStreams(String fixture, String optimization) {
         // given
         Properties settings = new Properties();
         settings.put(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, optimization);
         StreamsBuilder ours = new StreamsBuilder(RecordingWrapper.config(RecordingWrapper.class, settings));
-        Topologies.all().get(program).accept(ours);
+        Topologies.all().get(fixture).accept(ours);
         org.apache.kafka.streams.StreamsBuilder theirs =
                 new org.apache.kafka.streams.StreamsBuilder(KafkaRecordingWrapper.config(settings));
-        KafkaTopologies.all().get(program).accept(theirs);
+        KafkaTopologies.all().get(fixture).accept(theirs);
         // when
         ours.build(settings);
         theirs.build(settings);
         // then in the same order, but for the streams of a cogroup, of which none comes first
         List<String> expected = KafkaRecordingWrapper.takeCalls();
-        if (program.contains("cogroup")) {
+        if (fixture.contains("cogroup")) {
             assertThat(RecordingWrapper.takeCalls()).containsExactlyInAnyOrderElementsOf(expected);
         } else {
             assertThat(RecordingWrapper.takeCalls()).isEqualTo(expected);
@@ -128,7 +128,7 @@ final class ProcessorWrapperDifferentialTest {
         return Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore(name), Serdes.String(), Serdes.String());
     }
 
-    /** Forgets what it is given. */
+    /** Discards its input. */
     public static final class NullWrapper implements ProcessorWrapper {
         /** For settings that name the class. */
         public NullWrapper() {}

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 
-/** Writes down what it is asked to wrap, and leaves it as it is. What it writes down is of the thread that builds. */
+/** Records, per thread, the processors that it is asked to wrap, and returns them unchanged. */
 public final class RecordingWrapper implements ProcessorWrapper {
     private static final ThreadLocal<List<String>> CALLS = ThreadLocal.withInitial(ArrayList::new);
 

@@ -18,7 +18,7 @@ final class SettingsTableTest {
     private static final Map<String, ConfigDef.ConfigKey> THEIRS =
             org.apache.kafka.streams.StreamsConfig.configDef().configKeys();
 
-    /** Not there: what they would set is not there either. */
+    /** Settings of features that do not exist here. */
     private static final Set<String> LEFT_OUT = Set.of("default.client.supplier", "upgrade.from");
 
     /** Have another default here. */

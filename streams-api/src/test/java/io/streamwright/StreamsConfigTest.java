@@ -33,7 +33,7 @@ final class StreamsConfigTest {
     }
 
     @Test
-    void clientsOfTheProgram_getTheSettingsOfTheApplications() {
+    void userClients_getTheSettingsOfTheApplications() {
         StreamsConfig config = config(Map.of(
                 "bootstrap.servers", "broker:9092",
                 "security.protocol", "SSL",

@@ -188,7 +188,7 @@ final class TopologyConfigTest {
     }
 
     @Test
-    void builderWithSettings_addsTheProgramToTheTopologyThatItMakes() {
+    void builderWithSettings_addsItsNodesToTheTopologyThatItMakes() {
         // given
         TopologyConfig config = new TopologyConfig(application(Map.of()));
         Topology[] made = new Topology[1];

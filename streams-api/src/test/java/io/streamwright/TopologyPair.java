@@ -20,11 +20,7 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.Stores;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/**
- * The same topology in Streamwright and in Kafka Streams, built call by call: both accept a call or both refuse it.
- *
- * <p>Owner: one test.
- */
+/** The same topology in Streamwright and in Kafka Streams, built call by call: both accept a call or both refuse it. */
 final class TopologyPair {
     private final Topology ours = new Topology();
     private final org.apache.kafka.streams.Topology theirs = new org.apache.kafka.streams.Topology();

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What is wrong is refused with the exception that Kafka Streams throws, which {@link TopologyPair} compares, and with a message
- * that names the node and the remedy.
+ * An invalid topology is refused with the same exception as in Kafka Streams (see {@link TopologyPair}), and with a
+ * message that names the node and the remedy.
  */
 class TopologyRefusalTest {
     private final TopologyPair pair = new TopologyPair();

@@ -48,7 +48,7 @@ final class UnknownSettingsTest {
     }
 
     @Test
-    void settingsOfTheProgramsOwn_areNamedWithoutHint() {
+    void customSettings_areNamedWithoutHint() {
         assertThat(unknown.describe(Map.of("warehouse.url", "x")))
                 .hasValue("settings that only user code and client plugins can read: warehouse.url");
     }

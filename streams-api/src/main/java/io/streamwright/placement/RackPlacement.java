@@ -33,7 +33,7 @@ public final class RackPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(RackPlacement.class);
 
     /** Limits the passes over standbys with tags. They move one replica at a time, and one move can enable another. */
-    private static final int MAX_ROUNDS = 4;
+    private static final int MAX_ITERATIONS = 4;
 
     private final ApplicationState application;
     private final Map<ProcessId, KafkaStreamsState> processes;
@@ -112,7 +112,7 @@ public final class RackPlacement {
         }
         MoveStandbyTaskPredicate moves = TagSpread.keepingDifference(application);
         boolean hasMoved = true;
-        for (int round = 0; hasMoved && round < MAX_ROUNDS; round++) {
+        for (int iteration = 0; hasMoved && iteration < MAX_ITERATIONS; iteration++) {
             hasMoved = false;
             for (int replica = 0; replica < processes.size(); replica++) {
                 hasMoved |= moveOneStandby(tasks, replica, moves);

@@ -16,19 +16,19 @@ class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
     }
 
     /** Opens an iterator on each store. If one fails, closes those already opened. */
-    static <S, K, V> KeyValueIterator<K, V> open(List<S> stores, Function<S, KeyValueIterator<K, V>> question) {
-        return new CompositeIterator<>(ask(stores, question));
+    static <S, K, V> KeyValueIterator<K, V> open(List<S> stores, Function<S, KeyValueIterator<K, V>> query) {
+        return new CompositeIterator<>(ask(stores, query));
     }
 
     /** Like {@link #open}, for the windows of one key. */
-    static <S, V> WindowStoreIterator<V> openWindows(List<S> stores, Function<S, WindowStoreIterator<V>> question) {
-        return new OfWindows<>(ask(stores, question));
+    static <S, V> WindowStoreIterator<V> openWindows(List<S> stores, Function<S, WindowStoreIterator<V>> query) {
+        return new OfWindows<>(ask(stores, query));
     }
 
-    private static <S, I extends KeyValueIterator<?, ?>> List<I> ask(List<S> stores, Function<S, I> question) {
+    private static <S, I extends KeyValueIterator<?, ?>> List<I> ask(List<S> stores, Function<S, I> query) {
         List<I> opened = new ArrayList<>(stores.size());
         try {
-            stores.forEach(store -> opened.add(question.apply(store)));
+            stores.forEach(store -> opened.add(query.apply(store)));
             return opened;
         } catch (RuntimeException e) {
             closeAll(opened, e);

@@ -56,8 +56,8 @@ final class CompositeKeyValueStore<K, V> implements ReadOnlyKeyValueStore<K, V> 
         return each(part -> part.prefixScan(prefix, prefixKeySerializer));
     }
 
-    private KeyValueIterator<K, V> each(Function<ReadOnlyKeyValueStore<K, V>, KeyValueIterator<K, V>> question) {
-        return CompositeIterator.open(parts.get(), question);
+    private KeyValueIterator<K, V> each(Function<ReadOnlyKeyValueStore<K, V>, KeyValueIterator<K, V>> query) {
+        return CompositeIterator.open(parts.get(), query);
     }
 
     @Override

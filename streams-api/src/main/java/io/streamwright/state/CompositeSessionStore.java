@@ -26,10 +26,10 @@ final class CompositeSessionStore<K, V> implements ReadOnlySessionStore<K, V> {
         return first(key, part -> part.fetchSession(key, sessionStartTime, sessionEndTime));
     }
 
-    private @Nullable V first(K key, Function<ReadOnlySessionStore<K, V>, @Nullable V> question) {
+    private @Nullable V first(K key, Function<ReadOnlySessionStore<K, V>, @Nullable V> query) {
         Objects.requireNonNull(key, "key cannot be null");
         for (ReadOnlySessionStore<K, V> part : parts.get()) {
-            V value = question.apply(part);
+            V value = query.apply(part);
             if (value != null) {
                 return value;
             }
@@ -106,13 +106,13 @@ final class CompositeSessionStore<K, V> implements ReadOnlySessionStore<K, V> {
     }
 
     private KeyValueIterator<Windowed<K>, V> ofKey(
-            K key, Function<ReadOnlySessionStore<K, V>, KeyValueIterator<Windowed<K>, V>> question) {
+            K key, Function<ReadOnlySessionStore<K, V>, KeyValueIterator<Windowed<K>, V>> query) {
         Objects.requireNonNull(key, "key cannot be null");
-        return each(question);
+        return each(query);
     }
 
     private KeyValueIterator<Windowed<K>, V> each(
-            Function<ReadOnlySessionStore<K, V>, KeyValueIterator<Windowed<K>, V>> question) {
-        return CompositeIterator.open(parts.get(), question);
+            Function<ReadOnlySessionStore<K, V>, KeyValueIterator<Windowed<K>, V>> query) {
+        return CompositeIterator.open(parts.get(), query);
     }
 }

@@ -38,9 +38,9 @@ final class CompositeWindowStore<K, V> implements ReadOnlyWindowStore<K, V> {
         return ofKey(key, part -> part.backwardFetch(key, timeFrom, timeTo));
     }
 
-    private WindowStoreIterator<V> ofKey(K key, Function<ReadOnlyWindowStore<K, V>, WindowStoreIterator<V>> question) {
+    private WindowStoreIterator<V> ofKey(K key, Function<ReadOnlyWindowStore<K, V>, WindowStoreIterator<V>> query) {
         Objects.requireNonNull(key, "key cannot be null");
-        return CompositeIterator.openWindows(parts.get(), question);
+        return CompositeIterator.openWindows(parts.get(), query);
     }
 
     @Override
@@ -76,7 +76,7 @@ final class CompositeWindowStore<K, V> implements ReadOnlyWindowStore<K, V> {
     }
 
     private KeyValueIterator<Windowed<K>, V> each(
-            Function<ReadOnlyWindowStore<K, V>, KeyValueIterator<Windowed<K>, V>> question) {
-        return CompositeIterator.open(parts.get(), question);
+            Function<ReadOnlyWindowStore<K, V>, KeyValueIterator<Windowed<K>, V>> query) {
+        return CompositeIterator.open(parts.get(), query);
     }
 }

@@ -31,17 +31,17 @@ public record GeneratedNames(Set<String> names) {
      *
      * @throws TopologyException listing all such names with their call sites
      */
-    void refuseIn(Blueprint program) {
+    void refuseIn(Blueprint blueprint) {
         Set<String> stores = new TreeSet<>();
         Set<String> changelogs = new TreeSet<>();
-        program.stores().values().stream().filter(store -> has(store.name())).forEach(store -> {
-            stores.add(store.name() + placeOf(store.processors(), program));
+        blueprint.stores().values().stream().filter(store -> has(store.name())).forEach(store -> {
+            stores.add(store.name() + placeOf(store.processors(), blueprint));
             store.changelog().filter(TopicRef::internal).ifPresent(topic -> changelogs.add(topic.name()));
         });
         Set<String> repartitions = new TreeSet<>();
-        program.repartitionTopics().keySet().stream()
+        blueprint.repartitionTopics().keySet().stream()
                 .filter(this::has)
-                .forEach(topic -> repartitions.add(topic + placeOf(writersOf(topic, program), program)));
+                .forEach(topic -> repartitions.add(topic + placeOf(writersOf(topic, blueprint), blueprint)));
         List<String> found = new ArrayList<>();
         addTo(found, "stores ", stores);
         addTo(found, "changelogs ", changelogs);
@@ -60,8 +60,8 @@ public record GeneratedNames(Set<String> names) {
         }
     }
 
-    private static List<String> writersOf(String topic, Blueprint program) {
-        return parts(program)
+    private static List<String> writersOf(String topic, Blueprint blueprint) {
+        return parts(blueprint)
                 .flatMap(part -> part.nodes().stream())
                 .filter(node -> node instanceof SinkNode sink
                         && sink.target() instanceof SinkNode.FixedTopic fixed
@@ -70,8 +70,8 @@ public record GeneratedNames(Set<String> names) {
                 .toList();
     }
 
-    private static String placeOf(Collection<String> nodes, Blueprint program) {
-        return parts(program)
+    private static String placeOf(Collection<String> nodes, Blueprint blueprint) {
+        return parts(blueprint)
                 .flatMap(part -> nodes.stream()
                         .sorted()
                         .flatMap(node -> Stream.ofNullable(part.callSites().get(node))))
@@ -80,7 +80,7 @@ public record GeneratedNames(Set<String> names) {
                 .orElse("");
     }
 
-    private static Stream<SubTopology> parts(Blueprint program) {
-        return Stream.concat(program.subTopologies().stream(), program.globals().stream());
+    private static Stream<SubTopology> parts(Blueprint blueprint) {
+        return Stream.concat(blueprint.subTopologies().stream(), blueprint.globals().stream());
     }
 }

@@ -178,7 +178,7 @@ final class DslRefusalTest {
     }
 
     @Test
-    void joinWithATableOfAnotherProgram_isRefused() {
+    void joinWithATableOfAnotherBuilder_isRefused() {
         // given
         KTable<String, String> table = builder.table("rows");
         KTable<String, String> stranger = new StreamsBuilder().table("rows");
@@ -195,7 +195,7 @@ final class DslRefusalTest {
     }
 
     @Test
-    void joinWithAGlobalTableOfAnotherProgram_isRefusedThoughKafkaStreamsFailsWhenItRuns() {
+    void joinWithAGlobalTableOfAnotherBuilder_isRefusedThoughKafkaStreamsFailsWhenItRuns() {
         // given
         GlobalKTable<String, String> stranger = new StreamsBuilder().globalTable("rows");
         // then
@@ -242,7 +242,7 @@ final class DslRefusalTest {
     }
 
     @Test
-    void joinWithAStreamOfAnotherProgram_isRefused() {
+    void joinWithAStreamOfAnotherBuilder_isRefused() {
         // given
         KStream<String, String> stranger = new StreamsBuilder().stream("in");
         // then

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The built-in handlers answer as those of Kafka Streams do, and make the same dead letters. */
+/** The built-in handlers return the same responses and dead letters as those of Kafka Streams. */
 @Tag("slow")
 final class BuiltInHandlersDifferentialTest {
 
@@ -92,7 +92,7 @@ final class BuiltInHandlersDifferentialTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("pairs")
-    void everyError_isAnsweredAsThere(Pair pair) {
+    void everyError_isHandledAsThere(Pair pair) {
         for (Map<String, ?> configs : List.of(WITH_TOPIC, WITHOUT_TOPIC)) {
             Handler theirs = pair.theirs.with(configs);
             Handler ours = pair.ours.with(configs);
@@ -104,7 +104,7 @@ final class BuiltInHandlersDifferentialTest {
     }
 
     @Test
-    void answersDiffer_soThatTheComparisonCanFail() {
+    void responsesDiffer_soThatTheComparisonCanFail() {
         // given
         Place place = new Place("in", 0, 7, new RecordHeaders(), 5, null, new byte[] {1});
         // when
@@ -115,7 +115,7 @@ final class BuiltInHandlersDifferentialTest {
         assertThat(outcomes)
                 .extracting(Outcome::result)
                 .containsExactly("RESUME 0", "FAIL 1", "RESUME 1", "FAIL 2", "RETRY 2", "FAIL 1");
-        assertThat(outcomes).extracting(outcome -> outcome.letters().size()).containsExactly(1, 1, 1, 1, 0, 1);
+        assertThat(outcomes).extracting(outcome -> outcome.deadLetters().size()).containsExactly(1, 1, 1, 1, 0, 1);
     }
 
     @Test
@@ -126,17 +126,17 @@ final class BuiltInHandlersDifferentialTest {
         var handler = new LogAndContinueExceptionHandler();
         handler.configure(WITH_TOPIC);
         // when
-        List<ProducerRecord<byte[], byte[]>> letters = handler.handleError(
+        List<ProducerRecord<byte[], byte[]>> deadLetters = handler.handleError(
                         place, INPUT, new IllegalStateException("broken"))
                 .deadLetterQueueRecords();
         // then
-        assertThat(letters).singleElement().satisfies(letter -> {
-            assertThat(letter.topic()).isEqualTo("letters");
-            assertThat(letter.partition()).isNull();
-            assertThat(letter.timestamp()).isEqualTo(5);
-            assertThat(letter.key()).containsExactly(2);
-            assertThat(letter.value()).containsExactly(3);
-            assertThat(letter.headers())
+        assertThat(deadLetters).singleElement().satisfies(deadLetter -> {
+            assertThat(deadLetter.topic()).isEqualTo("letters");
+            assertThat(deadLetter.partition()).isNull();
+            assertThat(deadLetter.timestamp()).isEqualTo(5);
+            assertThat(deadLetter.key()).containsExactly(2);
+            assertThat(deadLetter.value()).containsExactly(3);
+            assertThat(deadLetter.headers())
                     .extracting(Header::key)
                     .containsExactly(
                             "trace",
@@ -146,21 +146,21 @@ final class BuiltInHandlersDifferentialTest {
                             "__streams.errors.topic",
                             "__streams.errors.partition",
                             "__streams.errors.offset");
-            assertThat(text(letter, "exception")).isEqualTo("java.lang.IllegalStateException");
-            assertThat(text(letter, "message")).isEqualTo("broken");
-            assertThat(text(letter, "stacktrace"))
+            assertThat(text(deadLetter, "exception")).isEqualTo("java.lang.IllegalStateException");
+            assertThat(text(deadLetter, "message")).isEqualTo("broken");
+            assertThat(text(deadLetter, "stacktrace"))
                     .startsWith("java.lang.IllegalStateException: broken\n\tat "
                             + getClass().getName());
-            assertThat(text(letter, "topic")).isEqualTo("in");
-            assertThat(text(letter, "partition")).isEqualTo("3");
-            assertThat(text(letter, "offset")).isEqualTo("7");
+            assertThat(text(deadLetter, "topic")).isEqualTo("in");
+            assertThat(text(deadLetter, "partition")).isEqualTo("3");
+            assertThat(text(deadLetter, "offset")).isEqualTo("7");
         });
         assertThat(headers).as("those of the input record stay").hasSize(1);
     }
 
-    private static String text(ProducerRecord<byte[], byte[]> letter, String header) {
+    private static String text(ProducerRecord<byte[], byte[]> deadLetter, String header) {
         return new String(
-                letter.headers().lastHeader("__streams.errors." + header).value(), UTF_8);
+                deadLetter.headers().lastHeader("__streams.errors." + header).value(), UTF_8);
     }
 
     /** Places of all kinds, a punctuation first; drawn from fixed seeds. */
@@ -194,12 +194,12 @@ final class BuiltInHandlersDifferentialTest {
         Outcome handle(Place place, Exception exception);
     }
 
-    /** What a handler answered, in a form that can be compared. */
-    private record Outcome(String result, List<String> letters) {
-        static Outcome of(String name, int id, List<ProducerRecord<byte[], byte[]>> letters) {
+    /** A handler's response in comparable form. */
+    private record Outcome(String result, List<String> deadLetters) {
+        static Outcome of(String name, int id, List<ProducerRecord<byte[], byte[]>> deadLetters) {
             return new Outcome(
                     name + " " + id,
-                    letters.stream()
+                    deadLetters.stream()
                             .map(BuiltInHandlersDifferentialTest::describe)
                             .toList());
         }
@@ -213,11 +213,11 @@ final class BuiltInHandlersDifferentialTest {
         }
     }
 
-    private static String describe(ProducerRecord<byte[], byte[]> letter) {
+    private static String describe(ProducerRecord<byte[], byte[]> deadLetter) {
         List<String> headers = new ArrayList<>();
-        letter.headers().forEach(header -> headers.add(header.key() + "=" + describe(header.value())));
-        return letter.topic() + " partition=" + letter.partition() + " timestamp=" + letter.timestamp() + " key="
-                + describe(letter.key()) + " value=" + describe(letter.value()) + " headers=" + headers;
+        deadLetter.headers().forEach(header -> headers.add(header.key() + "=" + describe(header.value())));
+        return deadLetter.topic() + " partition=" + deadLetter.partition() + " timestamp=" + deadLetter.timestamp() + " key="
+                + describe(deadLetter.key()) + " value=" + describe(deadLetter.value()) + " headers=" + headers;
     }
 
     private static String describe(byte @Nullable [] bytes) {

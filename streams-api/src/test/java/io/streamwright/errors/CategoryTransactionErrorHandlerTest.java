@@ -45,24 +45,24 @@ final class CategoryTransactionErrorHandlerTest {
 
     @ParameterizedTest(name = "{0}, attempt {1}: {2}")
     @MethodSource("defaults")
-    void withoutRulesOfTheProgram_theDefaultsDecide(
+    void withoutCustomRules_theDefaultsDecide(
             ErrorCategory category, int attempt, TransactionErrorResponse expected) {
-        assertThat(answer(new CategoryTransactionErrorHandler(), category, attempt))
+        assertThat(response(new CategoryTransactionErrorHandler(), category, attempt))
                 .isEqualTo(expected);
-        assertThat(answer(CategoryTransactionErrorHandler.builder().build(), category, attempt))
+        assertThat(response(CategoryTransactionErrorHandler.builder().build(), category, attempt))
                 .isEqualTo(expected);
     }
 
     @Test
-    void ruleOfTheProgram_replacesTheDefaultOfItsCategoryAlone() {
+    void customRule_replacesTheDefaultOfItsCategoryAlone() {
         // given
         var handler = CategoryTransactionErrorHandler.builder()
                 .on(INVALID_CONFIGURATION, Rule.answer(reinitialize()).atMost(2).then(shutdownApplication()))
                 .build();
         // then
-        assertThat(answers(handler, INVALID_CONFIGURATION, 4))
+        assertThat(responses(handler, INVALID_CONFIGURATION, 4))
                 .containsExactly(reinitialize(), reinitialize(), shutdownApplication(), shutdownApplication());
-        assertThat(answer(handler, APPLICATION_RECOVERABLE, 11)).isEqualTo(shutdownClient());
+        assertThat(response(handler, APPLICATION_RECOVERABLE, 11)).isEqualTo(shutdownClient());
     }
 
     @Test
@@ -73,7 +73,7 @@ final class CategoryTransactionErrorHandlerTest {
                 .on(ABORTABLE, Rule.answer(reinitialize()))
                 .build();
         // then
-        assertThat(answer(handler, ABORTABLE, 1)).isEqualTo(reinitialize());
+        assertThat(response(handler, ABORTABLE, 1)).isEqualTo(reinitialize());
     }
 
     @Test
@@ -83,7 +83,7 @@ final class CategoryTransactionErrorHandlerTest {
                 .on(ABORTABLE, Rule.answer(abortAndRewind()).then(shutdownApplication()))
                 .build();
         // then
-        assertThat(answer(handler, ABORTABLE, Integer.MAX_VALUE)).isEqualTo(abortAndRewind());
+        assertThat(response(handler, ABORTABLE, Integer.MAX_VALUE)).isEqualTo(abortAndRewind());
     }
 
     @Test
@@ -93,7 +93,7 @@ final class CategoryTransactionErrorHandlerTest {
                 .on(PRODUCER_RETRIABLE, Rule.answer(retry()).atMost(1))
                 .build();
         // then
-        assertThat(answers(handler, PRODUCER_RETRIABLE, 2)).containsExactly(retry(), shutdownClient());
+        assertThat(responses(handler, PRODUCER_RETRIABLE, 2)).containsExactly(retry(), shutdownClient());
     }
 
     @Test
@@ -108,7 +108,7 @@ final class CategoryTransactionErrorHandlerTest {
                                 .then(reinitialize()))
                 .build();
         // then
-        assertThat(answers(handler, ABORTABLE, 6))
+        assertThat(responses(handler, ABORTABLE, 6))
                 .containsExactly(
                         abortAndRewind().withBackoff(Duration.ofMillis(100)),
                         abortAndRewind().withBackoff(Duration.ofMillis(200)),
@@ -126,37 +126,37 @@ final class CategoryTransactionErrorHandlerTest {
                 .on(PRODUCER_RETRIABLE, Rule.answer(retry()).backoff(Duration.ZERO, Duration.ofDays(365)))
                 .build();
         // then
-        assertThat(answer(handler, ABORTABLE, Integer.MAX_VALUE).backoff()).hasValue(Duration.ofDays(365));
-        assertThat(answer(handler, PRODUCER_RETRIABLE, Integer.MAX_VALUE).backoff())
+        assertThat(response(handler, ABORTABLE, Integer.MAX_VALUE).backoff()).hasValue(Duration.ofDays(365));
+        assertThat(response(handler, PRODUCER_RETRIABLE, Integer.MAX_VALUE).backoff())
                 .hasValue(Duration.ZERO);
     }
 
     @Test
-    void backoffOfTheAnswer_staysWhereTheRuleHasNone() {
+    void backoffOfTheResponse_staysWhereTheRuleHasNone() {
         // given
         var handler = CategoryTransactionErrorHandler.builder()
                 .on(ABORTABLE, Rule.answer(abortAndRewind().withBackoff(Duration.ofSeconds(2))))
                 .build();
         // then
-        assertThat(answer(handler, ABORTABLE, 3).backoff()).hasValue(Duration.ofSeconds(2));
+        assertThat(response(handler, ABORTABLE, 3).backoff()).hasValue(Duration.ofSeconds(2));
     }
 
     @ParameterizedTest
     @EnumSource(ErrorCategory.class)
-    void illegalAnswer_isRefusedInBothPlacesOfARule(ErrorCategory category) {
-        for (TransactionErrorResponse answer :
+    void illegalResponse_isRefusedInBothPlacesOfARule(ErrorCategory category) {
+        for (TransactionErrorResponse response :
                 List.of(retry(), abortAndRewind(), reinitialize(), shutdownClient(), shutdownApplication())) {
             CategoryTransactionErrorHandler.Builder builder = CategoryTransactionErrorHandler.builder();
-            if (answer.isLegalFor(category)) {
+            if (response.isLegalFor(category)) {
                 CategoryTransactionErrorHandler handler = builder.on(
-                                category, Rule.answer(answer).atMost(1).then(answer))
+                                category, Rule.answer(response).atMost(1).then(response))
                         .build();
-                assertThat(answers(handler, category, 2)).containsExactly(answer, answer);
+                assertThat(responses(handler, category, 2)).containsExactly(response, response);
             } else {
-                assertIsRefused(builder, category, Rule.answer(answer), answer);
-                assertIsRefused(builder, category, Rule.answer(shutdownClient()).then(answer), answer);
-                assertThat(answer(builder.build(), category, 1))
-                        .isEqualTo(answer(new CategoryTransactionErrorHandler(), category, 1));
+                assertIsRefused(builder, category, Rule.answer(response), response);
+                assertIsRefused(builder, category, Rule.answer(shutdownClient()).then(response), response);
+                assertThat(response(builder.build(), category, 1))
+                        .isEqualTo(response(new CategoryTransactionErrorHandler(), category, 1));
             }
         }
     }
@@ -165,11 +165,11 @@ final class CategoryTransactionErrorHandlerTest {
             CategoryTransactionErrorHandler.Builder builder,
             ErrorCategory category,
             Rule rule,
-            TransactionErrorResponse answer) {
+            TransactionErrorResponse response) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> builder.on(category, rule))
                 .withMessageStartingWith(
-                        answer.action() + " is no answer to an error of the category " + category + ". Legal answers: ")
+                        response.action() + " is no answer to an error of the category " + category + ". Legal answers: ")
                 .withMessageContaining("REINITIALIZE, SHUTDOWN_CLIENT, SHUTDOWN_APPLICATION]");
     }
 
@@ -198,7 +198,7 @@ final class CategoryTransactionErrorHandlerTest {
         // when
         builder.on(ABORTABLE, Rule.answer(shutdownApplication()));
         // then
-        assertThat(answer(built, ABORTABLE, 1)).isEqualTo(abortAndRewind());
+        assertThat(response(built, ABORTABLE, 1)).isEqualTo(abortAndRewind());
     }
 
     @Test
@@ -211,14 +211,14 @@ final class CategoryTransactionErrorHandlerTest {
         assertThat(Rule.answer(retry())).hasToString("RETRY");
     }
 
-    private static List<TransactionErrorResponse> answers(
+    private static List<TransactionErrorResponse> responses(
             TransactionErrorHandler handler, ErrorCategory category, int attempts) {
         return IntStream.rangeClosed(1, attempts)
-                .mapToObj(attempt -> answer(handler, category, attempt))
+                .mapToObj(attempt -> response(handler, category, attempt))
                 .toList();
     }
 
-    private static TransactionErrorResponse answer(
+    private static TransactionErrorResponse response(
             TransactionErrorHandler handler, ErrorCategory category, int attempt) {
         return handler.handle(new TransactionErrorContext(
                 new TaskId(0, 1), category, TransactionApi.TRANSACTION, attempt, Map.of(), new RuntimeException("x")));

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A program's handlers are ported by replacing the prefix of the package: names and constants are those of Kafka Streams. */
+/** User handlers are ported by replacing the prefix of the package: names and constants are those of Kafka Streams. */
 final class HandlerVocabularyTest {
 
     private static final String THEIR_PREFIX = "org.apache.kafka.streams.";
@@ -96,14 +96,14 @@ final class HandlerVocabularyTest {
     /** The factory methods of the three kinds of response that take dead letters, and how these are read. */
     static Stream<Function<List<ProducerRecord<byte[], byte[]>>, List<ProducerRecord<byte[], byte[]>>>> factories() {
         return Stream.of(
-                letters ->
-                        DeserializationExceptionHandler.Response.fail(letters).deadLetterQueueRecords(),
-                letters ->
-                        DeserializationExceptionHandler.Response.resume(letters).deadLetterQueueRecords(),
-                letters -> ProcessingExceptionHandler.Response.fail(letters).deadLetterQueueRecords(),
-                letters -> ProcessingExceptionHandler.Response.resume(letters).deadLetterQueueRecords(),
-                letters -> ProductionExceptionHandler.Response.fail(letters).deadLetterQueueRecords(),
-                letters -> ProductionExceptionHandler.Response.resume(letters).deadLetterQueueRecords());
+                deadLetters ->
+                        DeserializationExceptionHandler.Response.fail(deadLetters).deadLetterQueueRecords(),
+                deadLetters ->
+                        DeserializationExceptionHandler.Response.resume(deadLetters).deadLetterQueueRecords(),
+                deadLetters -> ProcessingExceptionHandler.Response.fail(deadLetters).deadLetterQueueRecords(),
+                deadLetters -> ProcessingExceptionHandler.Response.resume(deadLetters).deadLetterQueueRecords(),
+                deadLetters -> ProductionExceptionHandler.Response.fail(deadLetters).deadLetterQueueRecords(),
+                deadLetters -> ProductionExceptionHandler.Response.resume(deadLetters).deadLetterQueueRecords());
     }
 
     @ParameterizedTest
@@ -111,14 +111,14 @@ final class HandlerVocabularyTest {
     void deadLettersOfAResponse_areCopied(
             Function<List<ProducerRecord<byte[], byte[]>>, List<ProducerRecord<byte[], byte[]>>> response) {
         // given
-        var letter = new ProducerRecord<byte[], byte[]>("letters", new byte[0]);
-        List<ProducerRecord<byte[], byte[]>> given = new ArrayList<>(List.of(letter));
+        var deadLetter = new ProducerRecord<byte[], byte[]>("letters", new byte[0]);
+        List<ProducerRecord<byte[], byte[]>> given = new ArrayList<>(List.of(deadLetter));
         // when
-        List<ProducerRecord<byte[], byte[]>> letters = response.apply(given);
+        List<ProducerRecord<byte[], byte[]>> deadLetters = response.apply(given);
         given.clear();
         // then
-        assertThat(letters).containsExactly(letter);
-        assertThatThrownBy(letters::clear).isInstanceOf(UnsupportedOperationException.class);
+        assertThat(deadLetters).containsExactly(deadLetter);
+        assertThatThrownBy(deadLetters::clear).isInstanceOf(UnsupportedOperationException.class);
         assertThat(response.apply(null)).isEmpty();
     }
 

@@ -174,7 +174,7 @@ final class StandardErrorClassifierTest {
         }
     }
 
-    /** Makes an error of the class, or of a class directly below it if it is abstract. */
+    /** Creates an error of the class, or of a class directly below it if it is abstract. */
     private static Throwable errorOf(Class<?> type) throws ReflectiveOperationException {
         if (Modifier.isAbstract(type.getModifiers())) {
             return Stream.of(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a suppression is told, and what it refuses. */
+/** The configuration and validation of {@code Suppressed}. */
 final class SuppressedTest {
     private static final Duration WAIT = Duration.ofMillis(10);
 
@@ -65,11 +65,11 @@ final class SuppressedTest {
                         WAIT, BufferConfig.unbounded().withLoggingDisabled().shutDownWhenFull())
                 .withName("unlogged"));
         // when
-        Blueprint program = builder.build().graph().blueprint();
+        Blueprint blueprint = builder.build().graph().blueprint();
         // then
-        assertThat(program.stores().get("logged-store").builder().logConfig()).isEqualTo(Map.of("segment.ms", "7"));
-        assertThat(program.stores().get("logged-store").changelog()).isPresent();
-        assertThat(program.stores().get("unlogged-store").changelog()).isEmpty();
+        assertThat(blueprint.stores().get("logged-store").builder().logConfig()).isEqualTo(Map.of("segment.ms", "7"));
+        assertThat(blueprint.stores().get("logged-store").changelog()).isPresent();
+        assertThat(blueprint.stores().get("unlogged-store").changelog()).isEmpty();
     }
 
     static Stream<ThrowingCallable> callsWithNull() {

@@ -17,7 +17,7 @@ final class WindowedSerdesTest {
     private static final Windowed<String> KEY = new Windowed<>("key", new TimeWindow(5, 15));
 
     @Test
-    void c086_keyInAWindow_comesBackWithStartAndEnd() {
+    void keyInAWindow_comesBackWithStartAndEnd() {
         // given
         Serde<Windowed<String>> serde = WindowedSerdes.timeWindowedSerdeFrom(String.class, 10);
         // when
@@ -80,7 +80,7 @@ final class WindowedSerdesTest {
     }
 
     @Test
-    void c086_settingsThatLackSomething_areRefusedAtOnce() {
+    void settingsThatLackSomething_areRefusedAtOnce() {
         assertThatThrownBy(
                         () -> new TimeWindowedDeserializer<>(new StringDeserializer(), null).configure(Map.of(), true))
                 .isInstanceOf(IllegalArgumentException.class)

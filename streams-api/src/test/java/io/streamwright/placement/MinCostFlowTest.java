@@ -29,7 +29,7 @@ class MinCostFlowTest {
     }
 
     @Test
-    void cheapFirstStep_isTakenBackWhereItBlocksTheOthers() {
+    void cheapFirstStep_isUndoneWhereItBlocksTheOthers() {
         MinCostFlow network = new MinCostFlow();
         int source = network.addNode();
         int sink = network.addNode();

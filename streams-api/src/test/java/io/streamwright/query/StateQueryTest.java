@@ -68,14 +68,14 @@ class StateQueryTest {
     }
 
     @Test
-    void answerAndRefusal_haveOnlyTheirOwnParts() {
-        QueryResult<String> answer = QueryResult.forResult("a");
-        assertThat(answer.isSuccess()).isTrue();
-        assertThat(answer.isFailure()).isFalse();
-        assertThatThrownBy(answer::getFailureReason).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(answer::getFailureMessage).isInstanceOf(IllegalArgumentException.class);
-        answer.addExecutionInfo("did it");
-        assertThat(answer.getExecutionInfo()).containsExactly("did it");
+    void successAndFailure_haveOnlyTheirOwnParts() {
+        QueryResult<String> result = QueryResult.forResult("a");
+        assertThat(result.isSuccess()).isTrue();
+        assertThat(result.isFailure()).isFalse();
+        assertThatThrownBy(result::getFailureReason).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(result::getFailureMessage).isInstanceOf(IllegalArgumentException.class);
+        result.addExecutionInfo("did it");
+        assertThat(result.getExecutionInfo()).containsExactly("did it");
         QueryResult<String> refusal = QueryResult.notUpToBound(Position.emptyPosition(), PositionBound.unbounded(), 1);
         assertThat(refusal.isSuccess()).isFalse();
         assertThat(refusal.getFailureReason()).isEqualTo(FailureReason.NOT_UP_TO_BOUND);

@@ -70,7 +70,7 @@ final class StateSerdesDifferentialTest {
     }
 
     @Test
-    @SuppressWarnings("unchecked") // what a program with the wrong serde does
+    @SuppressWarnings("unchecked") // simulates user code with the wrong serde
     void serializerOfAnotherType_isRefusedWithTheRemedy() {
         StateSerdes<Object, Object> wrong = (StateSerdes<Object, Object>) (StateSerdes<?, ?>) ours;
         assertThatThrownBy(() -> wrong.rawKey(1))

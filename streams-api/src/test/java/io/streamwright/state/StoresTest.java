@@ -32,10 +32,10 @@ final class StoresTest {
         // given
         StoreBuilder<?> builder = builder(Stores.inMemoryKeyValueStore("counts"));
         // when
-        StoreBuilder<?> answer = builder.withCachingEnabled();
+        StoreBuilder<?> result = builder.withCachingEnabled();
         builder.withLoggingEnabled(Map.of("cleanup.policy", "compact"));
         // then
-        assertThat(answer).isSameAs(builder);
+        assertThat(result).isSameAs(builder);
         assertThat(builder.loggingEnabled()).isTrue();
         assertThat(builder.logConfig()).isEqualTo(Map.of("cleanup.policy", "compact"));
         assertThat(spec(builder).cachingEnabled()).isTrue();
@@ -77,7 +77,7 @@ final class StoresTest {
     }
 
     @Test
-    void supplierOfTheProgramsOwn_isKept() {
+    void customSupplier_isKept() {
         // given
         var custom = new KeyValueBytesStoreSupplier() {
             @Override

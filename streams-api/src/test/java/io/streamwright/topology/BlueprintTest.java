@@ -22,7 +22,6 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/** What a topology hands to the engine. */
 class BlueprintTest {
     private final Topology topology = new Topology();
     private final TopologyGraph graph = topology.graph();
@@ -46,7 +45,7 @@ class BlueprintTest {
     }
 
     @Test
-    void globalStores_areNoSubTopologiesOfTasks_whoseNumbersGoOn() {
+    void globalStores_areNoSubTopologiesOfTasks_whoseNumbersContinue() {
         // given
         topology.addGlobalStore(
                 Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("rows"), null, null),
@@ -150,7 +149,7 @@ class BlueprintTest {
     }
 
     @Test
-    void repartitionTopic_isInternalForWhoeverNamesIt() {
+    void repartitionTopic_isInternalForEveryNodeThatNamesIt() {
         // given a topic declared after its users, one of which calls it internal, the other not
         TopicRef byWord = TopicRef.internal("by-word-repartition");
         topology.addSource("lines", "text").addSink("to-words", "by-word-repartition", "lines");

@@ -95,12 +95,12 @@ public final class AssignorPlacement implements TaskPlacement {
         Map<TaskId, Long> endsOfTasks = isOneWithoutState ? Map.of() : endsOfTasks();
         SortedMap<String, ProcessDescription> descriptions = new TreeMap<>();
         members.forEach((member, state) -> descriptions.put(member, description(member, state, endsOfTasks)));
-        TaskDistribution answer = TaskDistribution.of(assignor, configs, tasks, descriptions.values());
+        TaskDistribution result = TaskDistribution.of(assignor, configs, tasks, descriptions.values());
         Map<String, Assignment> assignments = new TreeMap<>();
         Map<String, Set<TaskId>> active = new HashMap<>();
         Map<String, Set<TaskId>> standby = new HashMap<>();
-        if (answer.isWhole()) {
-            Map<ProcessId, ProcessTasks> shares = answer.shares();
+        if (result.isComplete()) {
+            Map<ProcessId, ProcessTasks> shares = result.shares();
             descriptions.forEach((member, description) -> {
                 ProcessTasks share = shares.get(description.id());
                 Set<TaskId> runs = share == null ? Set.of() : share.active();
@@ -113,13 +113,13 @@ public final class AssignorPlacement implements TaskPlacement {
             assignor.onAssignmentComputed(
                     new GroupAssignment(assignments),
                     new GroupSubscription(subscriptions(members.keySet())),
-                    answer.error());
+                    result.error());
         } catch (Throwable e) {
             throw new TaskAssignmentException(
                     TaskDistribution.nameOf(assignor) + " failed in onAssignmentComputed: " + e, e);
         }
-        answer.requireWhole();
-        return new Placement(active, standby, answer.followUp());
+        result.requireComplete();
+        return new Placement(active, standby, result.followUp());
     }
 
     /** Returns the sum of the changelog end offsets of each logged task; empty if the lookup fails. */

@@ -31,7 +31,7 @@ public final class GroupFormat {
      */
     private static final short VERSION = 2;
 
-    private static final short WITH_PROGRAM = 2;
+    private static final short WITH_FINGERPRINT = 2;
 
     private GroupFormat() {}
 
@@ -82,7 +82,7 @@ public final class GroupFormat {
                 positions.put(TaskId.parse(in.readUTF()), in.readLong());
             }
             String stop = in.readUTF();
-            String program = version >= WITH_PROGRAM ? in.readUTF() : "";
+            String program = version >= WITH_FINGERPRINT ? in.readUTF() : "";
             return new MemberState(
                     new Instance(process, workers, host, rack, tags, program), generation, held, positions, stop);
         });
@@ -126,9 +126,9 @@ public final class GroupFormat {
                     readByHost(in),
                     Duration.ofMillis(in.readLong()),
                     in.readUTF(),
-                    version >= WITH_PROGRAM ? readTopics(in) : Set.of(),
-                    version >= WITH_PROGRAM ? in.readUTF() : "");
-            String decidedFor = version >= WITH_PROGRAM ? in.readUTF() : "";
+                    version >= WITH_FINGERPRINT ? readTopics(in) : Set.of(),
+                    version >= WITH_FINGERPRINT ? in.readUTF() : "");
+            String decidedFor = version >= WITH_FINGERPRINT ? in.readUTF() : "";
             return decidedFor.isEmpty() || decidedFor.equals(program) ? Optional.of(part) : Optional.empty();
         });
     }

@@ -55,25 +55,25 @@ public final class GroupLeader {
 
     /** Returns the assignments for the given subscriptions. Both maps are keyed by member id. */
     public Map<String, MemberAssignment> lead(Map<String, MemberState> members) {
-        Set<String> strangers = TopologyAgreement.strangers(members, program);
-        if (strangers.isEmpty()) {
+        Set<String> incompatible = TopologyAgreement.incompatible(members, program);
+        if (incompatible.isEmpty()) {
             return share(members);
         }
-        LOG.warn("instances {} are refused because their topology differs from the group's", strangers);
+        LOG.warn("instances {} are refused because their topology differs from the group's", incompatible);
         Map<String, MemberState> alike = new HashMap<>(members);
-        alike.keySet().removeAll(strangers);
+        alike.keySet().removeAll(incompatible);
         boolean leadsItsOwn = alike.values().stream()
                 .anyMatch(state -> state.instance().program().equals(program));
         // A rejected leader does not know the others' tasks, so they keep theirs until one of them leads.
         Map<String, MemberAssignment> parts = new HashMap<>(leadsItsOwn ? share(alike) : unchanged(alike));
-        strangers.forEach(stranger -> parts.put(stranger, MemberAssignment.refused(REFUSAL)));
+        incompatible.forEach(member -> parts.put(member, MemberAssignment.refused(REFUSAL)));
         return parts;
     }
 
     private static Map<String, MemberAssignment> unchanged(Map<String, MemberState> members) {
         Map<TaskId, String> holders = holders(members);
         Map<String, MemberAssignment> parts = new HashMap<>();
-        withoutDoubles(members, holders)
+        withoutDuplicateClaims(members, holders)
                 .forEach((member, state) -> parts.put(
                         member,
                         new MemberAssignment(
@@ -83,7 +83,7 @@ public final class GroupLeader {
 
     private Map<String, MemberAssignment> share(Map<String, MemberState> members) {
         Map<TaskId, String> holders = holders(members);
-        Placement placed = placement.place(withoutDoubles(members, holders));
+        Placement placed = placement.place(withoutDuplicateClaims(members, holders));
         Map<String, Set<TaskId>> active = new TreeMap<>();
         Map<String, Set<TaskId>> standby = new TreeMap<>();
         Set<TaskId> moving = new HashSet<>();
@@ -117,7 +117,7 @@ public final class GroupLeader {
                 .filter(reason -> !reason.isEmpty())
                 .findFirst()
                 .orElse("");
-        Map<String, Duration> nextRounds = nextRounds(placed, standby);
+        Map<String, Duration> nextRebalances = nextRebalances(placed, standby);
         Map<String, MemberAssignment> parts = new HashMap<>();
         active.forEach((member, tasks) -> parts.put(
                 member,
@@ -126,7 +126,7 @@ public final class GroupLeader {
                         standby.getOrDefault(member, Set.of()),
                         activeByHost,
                         standbyByHost,
-                        nextRounds.getOrDefault(member, Duration.ZERO),
+                        nextRebalances.getOrDefault(member, Duration.ZERO),
                         stop,
                         matching.get(),
                         "")));
@@ -164,23 +164,23 @@ public final class GroupLeader {
     }
 
     /** Schedules the follow-up rebalance on members with standbys, which can request it early once caught up. */
-    private Map<String, Duration> nextRounds(Placement placed, Map<String, Set<TaskId>> standby) {
+    private Map<String, Duration> nextRebalances(Placement placed, Map<String, Set<TaskId>> standby) {
         if (placed.askAgain().isEmpty()) {
             return Map.of();
         }
         Duration left = Duration.between(
                 Instant.ofEpochMilli(clock.nowMs()), placed.askAgain().get());
         Duration wait = left.compareTo(AT_ONCE) < 0 ? AT_ONCE : left;
-        Map<String, Duration> nextRounds = new HashMap<>();
+        Map<String, Duration> nextRebalances = new HashMap<>();
         standby.forEach((member, tasks) -> {
             if (!tasks.isEmpty()) {
-                nextRounds.put(member, wait);
+                nextRebalances.put(member, wait);
             }
         });
-        if (nextRounds.isEmpty()) {
-            standby.keySet().stream().findFirst().ifPresent(first -> nextRounds.put(first, wait));
+        if (nextRebalances.isEmpty()) {
+            standby.keySet().stream().findFirst().ifPresent(first -> nextRebalances.put(first, wait));
         }
-        return nextRounds;
+        return nextRebalances;
     }
 
     /** Returns the current owner of each task. Of two claims, the one from the later generation wins. */
@@ -192,7 +192,7 @@ public final class GroupLeader {
         return holders;
     }
 
-    private static Map<String, MemberState> withoutDoubles(
+    private static Map<String, MemberState> withoutDuplicateClaims(
             Map<String, MemberState> members, Map<TaskId, String> holders) {
         Map<String, MemberState> settled = new HashMap<>();
         members.forEach((member, state) -> settled.put(

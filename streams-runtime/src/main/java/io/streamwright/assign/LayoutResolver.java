@@ -25,18 +25,18 @@ public final class LayoutResolver {
     private static final String HOW_TO_CREATE =
             "Logs.open(address, Map.of()).topics().create(new TopicSpec(name, partitions, Map.of()))";
 
-    private final Blueprint program;
+    private final Blueprint blueprint;
     private final String applicationId;
     private final TopicCatalog topics;
     private final PartitionCounts counts;
     private final InternalTopicSettings settings;
 
     private LayoutResolver(
-            Blueprint program, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
-        this.program = program;
+            Blueprint blueprint, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
+        this.blueprint = blueprint;
         this.applicationId = applicationId;
         this.topics = topics;
-        this.counts = new PartitionCounts(program, applicationId, topics);
+        this.counts = new PartitionCounts(blueprint, applicationId, topics);
         this.settings = settings;
     }
 
@@ -48,8 +48,8 @@ public final class LayoutResolver {
      * @throws TopologyException if partition counts conflict
      */
     public static TaskLayout plan(
-            Blueprint program, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
-        return new LayoutResolver(program, applicationId, topics, settings).plan();
+            Blueprint blueprint, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
+        return new LayoutResolver(blueprint, applicationId, topics, settings).plan();
     }
 
     private TaskLayout plan() {
@@ -57,11 +57,11 @@ public final class LayoutResolver {
         counts.resolve();
         Map<String, TopicSpec> internal = new LinkedHashMap<>();
         List<TaskSpec> tasks = new ArrayList<>();
-        program.repartitionTopics().values().forEach(topic -> {
+        blueprint.repartitionTopics().values().forEach(topic -> {
             String name = topic.topic().resolve(applicationId);
             internal.put(name, new TopicSpec(name, counts.of(topic.topic()), settings.repartition()));
         });
-        for (SubTopology part : program.subTopologies()) {
+        for (SubTopology part : blueprint.subTopologies()) {
             int partitions = counts.taskCount(part);
             for (int partition = 0; partition < partitions; partition++) {
                 tasks.add(new TaskSpec(new TaskId(part.id(), partition), part, inputs(part, partition)));
@@ -75,8 +75,8 @@ public final class LayoutResolver {
 
     private void requireSources() {
         TreeSet<String> missing = new TreeSet<>();
-        List<SubTopology> parts = new ArrayList<>(program.subTopologies());
-        parts.addAll(program.globals());
+        List<SubTopology> parts = new ArrayList<>(blueprint.subTopologies());
+        parts.addAll(blueprint.globals());
         for (SubTopology part : parts) {
             for (SourceNode source : SourceTopics.sources(part)) {
                 List<TopicRef> read = SourceTopics.of(source, topics);
@@ -98,7 +98,7 @@ public final class LayoutResolver {
 
     private Map<TopicPartition, String> globalInputs() {
         Map<TopicPartition, String> inputs = new LinkedHashMap<>();
-        for (SubTopology part : program.globals()) {
+        for (SubTopology part : blueprint.globals()) {
             String store = part.stores().iterator().next();
             for (SourceNode source : SourceTopics.sources(part)) {
                 for (TopicRef topic : source.topics()) {
@@ -124,7 +124,7 @@ public final class LayoutResolver {
     }
 
     private void changelog(String store, int partitions, Map<String, TopicSpec> internal) {
-        StoreNode node = program.stores().get(store);
+        StoreNode node = blueprint.stores().get(store);
         if (node == null) {
             throw new IllegalArgumentException("the topology has no store " + store);
         }
@@ -150,7 +150,7 @@ public final class LayoutResolver {
     }
 
     private String remedy(String topic, int existing) {
-        boolean isRepartition = program.repartitionTopics().values().stream()
+        boolean isRepartition = blueprint.repartitionTopics().values().stream()
                 .anyMatch(repartition ->
                         repartition.topic().resolve(applicationId).equals(topic));
         return isRepartition

@@ -39,8 +39,8 @@ public final class PartitionChanges {
                 }));
     }
 
-    private static Set<String> storesBehind(TaskLayout plan, String topic) {
-        return plan.tasks().stream()
+    private static Set<String> storesBehind(TaskLayout layout, String topic) {
+        return layout.tasks().stream()
                 .filter(task -> task.inputs().containsKey(new TopicPartition(topic, 0)))
                 .flatMap(task -> task.subTopology().stores().stream())
                 .collect(Collectors.toCollection(TreeSet::new));

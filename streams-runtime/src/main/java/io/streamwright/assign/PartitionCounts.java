@@ -27,28 +27,28 @@ import java.util.stream.Stream;
  * Co-partitioned topics get the count that one of them fixes, or else their largest.
  */
 final class PartitionCounts {
-    private final Blueprint program;
+    private final Blueprint blueprint;
     private final String applicationId;
     private final TopicCatalog topics;
     private final Map<String, Integer> repartition = new HashMap<>();
 
-    PartitionCounts(Blueprint program, String applicationId, TopicCatalog topics) {
-        this.program = program;
+    PartitionCounts(Blueprint blueprint, String applicationId, TopicCatalog topics) {
+        this.blueprint = blueprint;
         this.applicationId = applicationId;
         this.topics = topics;
     }
 
     /** Finds the counts of all repartition topics; each pass settles at least one more, or none can be settled. */
     void resolve() {
-        program.repartitionTopics()
+        blueprint.repartitionTopics()
                 .forEach((name, topic) -> topic.partitions().ifPresent(count -> repartition.put(name, count)));
-        for (int pass = 0; pass <= program.repartitionTopics().size(); pass++) {
+        for (int pass = 0; pass <= blueprint.repartitionTopics().size(); pass++) {
             // Sub-topologies that feed each other, as in a foreign-key join, are resolved from their other inputs.
             if (!settle(part -> largestInput(part)) && !settle(part -> largestSettledInput(part))) {
                 break;
             }
         }
-        for (String name : program.repartitionTopics().keySet()) {
+        for (String name : blueprint.repartitionTopics().keySet()) {
             if (!repartition.containsKey(name)) {
                 throw new TopologyException(
                         "repartition topic " + name
@@ -61,7 +61,7 @@ final class PartitionCounts {
     /** Returns the co-partition groups, merging those that share a topic. */
     private List<Set<String>> joinedGroups() {
         List<Set<String>> result = new ArrayList<>();
-        for (Set<String> group : program.copartitioned()) {
+        for (Set<String> group : blueprint.copartitioned()) {
             Set<String> joined = new HashSet<>(group);
             result.removeIf(other -> {
                 boolean isShared = !Collections.disjoint(other, group);
@@ -82,7 +82,7 @@ final class PartitionCounts {
      */
     private boolean settle(Function<SubTopology, OptionalInt> input) {
         Map<String, Integer> settled = new HashMap<>();
-        program.repartitionTopics().forEach((name, topic) -> {
+        blueprint.repartitionTopics().forEach((name, topic) -> {
             if (!repartition.containsKey(name)) {
                 largestWriterInput(topic, input).ifPresent(count -> settled.put(name, count));
             }
@@ -108,7 +108,7 @@ final class PartitionCounts {
 
     private OptionalInt largestWriterInput(RepartitionTopic topic, Function<SubTopology, OptionalInt> largestInput) {
         OptionalInt largest = OptionalInt.empty();
-        for (SubTopology part : program.subTopologies()) {
+        for (SubTopology part : blueprint.subTopologies()) {
             if (part.nodes().stream().anyMatch(node -> writes(node, topic.topic()))) {
                 OptionalInt input = largestInput.apply(part);
                 if (input.isEmpty()) {
@@ -151,7 +151,7 @@ final class PartitionCounts {
     private void alignGroup(Set<String> group) {
         Map<String, Integer> fixed = new TreeMap<>();
         for (String name : group) {
-            RepartitionTopic topic = program.repartitionTopics().get(name);
+            RepartitionTopic topic = blueprint.repartitionTopics().get(name);
             if (topic == null) {
                 fixed.put(name, of(TopicRef.external(name)));
             } else if (topic.partitions().isPresent()) {
@@ -172,6 +172,6 @@ final class PartitionCounts {
                         .max()
                         .orElse(1)
                 : fixed.values().iterator().next();
-        group.stream().filter(program.repartitionTopics()::containsKey).forEach(name -> repartition.put(name, count));
+        group.stream().filter(blueprint.repartitionTopics()::containsKey).forEach(name -> repartition.put(name, count));
     }
 }

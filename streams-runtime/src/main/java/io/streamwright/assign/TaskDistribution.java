@@ -58,10 +58,10 @@ public final class TaskDistribution {
             Map<TaskId, TaskInfo> tasks,
             Collection<ProcessDescription> processes) {
         ApplicationState application = new DescribedApplication(tasks, processes, configs);
-        TaskAssignment answer = ask(assignor, application);
-        AssignmentError error = TaskAssignmentUtils.validateTaskAssignment(application, answer);
+        TaskAssignment result = ask(assignor, application);
+        AssignmentError error = TaskAssignmentUtils.validateTaskAssignment(application, result);
         SortedMap<ProcessId, ProcessTasks> shares = new TreeMap<>();
-        for (KafkaStreamsAssignment assignment : answer.assignment()) {
+        for (KafkaStreamsAssignment assignment : result.assignment()) {
             ProcessTasks share = new ProcessTasks(
                     ids(assignment, AssignedTask.Type.ACTIVE), ids(assignment, AssignedTask.Type.STANDBY));
             ProcessTasks other = shares.put(assignment.processId(), share);
@@ -73,24 +73,24 @@ public final class TaskDistribution {
         }
         return new TaskDistribution(
                 shares,
-                answer.assignment().stream()
+                result.assignment().stream()
                         .flatMap(assignment -> assignment.followupRebalanceDeadline().stream())
                         .min(Instant::compareTo),
                 error,
-                fault(application, answer, error).map(fault -> nameOf(assignor) + " " + fault));
+                fault(application, result, error).map(fault -> nameOf(assignor) + " " + fault));
     }
 
     private static TaskAssignment ask(TaskAssignor assignor, ApplicationState application) {
-        @Nullable TaskAssignment answer;
+        @Nullable TaskAssignment result;
         try {
-            answer = assignor.assign(application);
+            result = assignor.assign(application);
         } catch (Throwable e) { // including checked exceptions, which other JVM languages do not declare
             throw new TaskAssignmentException(nameOf(assignor) + " failed: " + e, e);
         }
-        if (answer == null) {
+        if (result == null) {
             throw new TaskAssignmentException(nameOf(assignor) + " returned null instead of an assignment");
         }
-        return answer;
+        return result;
     }
 
     static String nameOf(TaskAssignor assignor) {
@@ -98,23 +98,23 @@ public final class TaskDistribution {
     }
 
     /** Describes why an assignment is invalid, naming the tasks and processes involved. */
-    private static Optional<String> fault(ApplicationState application, TaskAssignment answer, AssignmentError error) {
+    private static Optional<String> fault(ApplicationState application, TaskAssignment result, AssignmentError error) {
         return switch (error) {
-            case NONE -> missing(application, answer);
+            case NONE -> missing(application, result);
             case UNKNOWN_TASK_ID ->
-                Optional.of(fault(error, unknownTasks(application, answer)) + ": the application has no such tasks");
+                Optional.of(fault(error, unknownTasks(application, result)) + ": the application has no such tasks");
             case ACTIVE_TASK_ASSIGNED_MULTIPLE_TIMES ->
-                Optional.of(fault(error, repeated(answer)) + ": each can be active on one process only");
+                Optional.of(fault(error, repeated(result)) + ": each can be active on one process only");
             case INVALID_STANDBY_TASK ->
-                Optional.of(fault(error, standbysOfNothing(application, answer))
+                Optional.of(fault(error, statelessStandbys(application, result))
                         + ": these tasks have no stores that a standby could follow");
             case MISSING_PROCESS_ID ->
                 Optional.of(fault(error, Set.of()) + " processes="
-                        + without(processes(application), processes(answer))
+                        + without(processes(application), processes(result))
                         + ": each needs an assignment, even one without tasks");
             case UNKNOWN_PROCESS_ID -> {
-                Set<ProcessId> unknown = without(processes(answer), processes(application));
-                yield Optional.of(fault(error, tasksOf(answer, unknown)) + " processes=" + unknown
+                Set<ProcessId> unknown = without(processes(result), processes(application));
+                yield Optional.of(fault(error, tasksOf(result, unknown)) + " processes=" + unknown
                         + ": the application has no such processes");
             }
         };
@@ -124,33 +124,33 @@ public final class TaskDistribution {
         return "returned an invalid assignment, error=" + error + " tasks=" + tasks;
     }
 
-    private static Optional<String> missing(ApplicationState application, TaskAssignment answer) {
+    private static Optional<String> missing(ApplicationState application, TaskAssignment result) {
         SortedSet<TaskId> missing = new TreeSet<>(application.allTasks().keySet());
-        answer.assignment().forEach(assignment -> missing.removeAll(ids(assignment, AssignedTask.Type.ACTIVE)));
+        result.assignment().forEach(assignment -> missing.removeAll(ids(assignment, AssignedTask.Type.ACTIVE)));
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of("left tasks=" + missing + " without a process: each must be active on one");
     }
 
-    private static Set<TaskId> unknownTasks(ApplicationState application, TaskAssignment answer) {
-        Set<TaskId> unknown = tasksOf(answer, processes(answer));
+    private static Set<TaskId> unknownTasks(ApplicationState application, TaskAssignment result) {
+        Set<TaskId> unknown = tasksOf(result, processes(result));
         unknown.removeAll(application.allTasks().keySet());
         return unknown;
     }
 
-    private static Set<TaskId> repeated(TaskAssignment answer) {
+    private static Set<TaskId> repeated(TaskAssignment result) {
         Set<TaskId> seen = new TreeSet<>();
         Set<TaskId> repeated = new TreeSet<>();
-        answer.assignment().stream()
+        result.assignment().stream()
                 .flatMap(assignment -> ids(assignment, AssignedTask.Type.ACTIVE).stream())
                 .filter(task -> !seen.add(task))
                 .forEach(repeated::add);
         return repeated;
     }
 
-    private static Set<TaskId> standbysOfNothing(ApplicationState application, TaskAssignment answer) {
+    private static Set<TaskId> statelessStandbys(ApplicationState application, TaskAssignment result) {
         Set<TaskId> standbys = new TreeSet<>();
-        answer.assignment().forEach(assignment -> standbys.addAll(ids(assignment, AssignedTask.Type.STANDBY)));
+        result.assignment().forEach(assignment -> standbys.addAll(ids(assignment, AssignedTask.Type.STANDBY)));
         application.allTasks().forEach((id, task) -> {
             if (task.isStateful()) {
                 standbys.remove(id);
@@ -159,9 +159,9 @@ public final class TaskDistribution {
         return standbys;
     }
 
-    private static Set<TaskId> tasksOf(TaskAssignment answer, Set<ProcessId> processes) {
+    private static Set<TaskId> tasksOf(TaskAssignment result, Set<ProcessId> processes) {
         Set<TaskId> tasks = new TreeSet<>();
-        answer.assignment().stream()
+        result.assignment().stream()
                 .filter(assignment -> processes.contains(assignment.processId()))
                 .forEach(assignment -> tasks.addAll(assignment.tasks().keySet()));
         return tasks;
@@ -171,9 +171,9 @@ public final class TaskDistribution {
         return application.kafkaStreamsStates(false).keySet();
     }
 
-    private static Set<ProcessId> processes(TaskAssignment answer) {
+    private static Set<ProcessId> processes(TaskAssignment result) {
         Set<ProcessId> processes = new TreeSet<>();
-        answer.assignment().forEach(assignment -> processes.add(assignment.processId()));
+        result.assignment().forEach(assignment -> processes.add(assignment.processId()));
         return processes;
     }
 
@@ -202,7 +202,7 @@ public final class TaskDistribution {
     }
 
     /** Returns whether the assignment is valid and complete. */
-    public boolean isWhole() {
+    public boolean isComplete() {
         return fault.isEmpty();
     }
 
@@ -212,12 +212,12 @@ public final class TaskDistribution {
      * @throws TaskAssignmentException if the assignment is invalid or incomplete
      */
     public SortedMap<ProcessId, ProcessTasks> shares() {
-        requireWhole();
+        requireComplete();
         return shares;
     }
 
-    /** Throws {@link TaskAssignmentException} unless {@link #isWhole} holds. */
-    public void requireWhole() {
+    /** Throws {@link TaskAssignmentException} unless {@link #isComplete} holds. */
+    public void requireComplete() {
         fault.ifPresent(message -> {
             throw new TaskAssignmentException(message);
         });

@@ -24,13 +24,13 @@ public final class TaskInfos {
      * @param racks returns the racks of a partition's replicas, if known
      */
     public static Map<TaskId, TaskInfo> of(
-            Blueprint program,
+            Blueprint blueprint,
             String applicationId,
             Collection<TaskSpec> tasks,
             Function<TopicPartition, Optional<Set<String>>> racks) {
         Map<TaskId, TaskInfo> infos = new TreeMap<>();
         for (TaskSpec task : tasks) {
-            Set<TopicPartition> changelogs = changelogs(program, applicationId, task);
+            Set<TopicPartition> changelogs = changelogs(blueprint, applicationId, task);
             Set<TopicPartition> all = new LinkedHashSet<>(task.inputs().keySet());
             all.addAll(changelogs);
             Set<TaskTopicPartition> partitions = new LinkedHashSet<>();
@@ -47,10 +47,10 @@ public final class TaskInfos {
     }
 
     /** A source that serves as changelog may have fewer partitions than there are tasks. */
-    private static Set<TopicPartition> changelogs(Blueprint program, String applicationId, TaskSpec task) {
+    private static Set<TopicPartition> changelogs(Blueprint blueprint, String applicationId, TaskSpec task) {
         Set<TopicPartition> changelogs = new LinkedHashSet<>();
         for (String name : task.subTopology().stores()) {
-            StoreNode store = program.stores().get(name);
+            StoreNode store = blueprint.stores().get(name);
             if (store == null) {
                 throw new IllegalArgumentException("the topology has no store " + name);
             }

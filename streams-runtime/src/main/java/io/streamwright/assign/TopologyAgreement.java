@@ -60,7 +60,7 @@ public final class TopologyAgreement {
      *
      * @param own the leader's fingerprint
      */
-    static Set<String> strangers(Map<String, MemberState> members, String own) {
+    static Set<String> incompatible(Map<String, MemberState> members, String own) {
         String shared = members.values().stream()
                 .filter(state -> !markOf(state).isEmpty())
                 .max(Comparator.comparingInt(MemberState::generation)
@@ -68,13 +68,13 @@ public final class TopologyAgreement {
                         .thenComparing(TopologyAgreement::markOf))
                 .map(TopologyAgreement::markOf)
                 .orElse("");
-        Set<String> strangers = new HashSet<>();
+        Set<String> incompatible = new HashSet<>();
         members.forEach((member, state) -> {
             if (!markOf(state).isEmpty() && !markOf(state).equals(shared)) {
-                strangers.add(member);
+                incompatible.add(member);
             }
         });
-        return strangers;
+        return incompatible;
     }
 
     private static String markOf(MemberState state) {

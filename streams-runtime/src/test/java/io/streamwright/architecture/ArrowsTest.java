@@ -36,7 +36,7 @@ final class ArrowsTest {
                     "io.streamwright.store.rocksdb..",
                     "io.streamwright.log.embedded.storage..")
             .and()
-            .doNotHaveFullyQualifiedName("io.streamwright.state.RocksDBConfigSetter") // what programs implement
+            .doNotHaveFullyQualifiedName("io.streamwright.state.RocksDBConfigSetter") // interfaces for user code
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.rocksdb..");

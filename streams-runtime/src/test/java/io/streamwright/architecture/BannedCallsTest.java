@@ -41,10 +41,10 @@ final class BannedCallsTest {
             .that()
             .resideOutsideOfPackage("io.streamwright.loop")
             .and()
-            // The one class whose job it is: a program asks for it by name, to stamp records with the wall clock.
+            // Exempt: users choose this class to stamp records with the wall clock.
             .doNotHaveFullyQualifiedName("io.streamwright.processor.WallclockTimestampExtractor")
             .and()
-            // A program asks for a random name.
+            // Exempt: the caller asks for a random id.
             .doNotHaveFullyQualifiedName("io.streamwright.processor.assignment.ProcessId")
             .and()
             // Made by its class's name, it can be given no clock; a follow-up is a time of the wall clock.
@@ -55,7 +55,7 @@ final class BannedCallsTest {
     @ArchTest
     static final ArchRule libraries_neverPrint = noClasses()
             .that()
-            // The one class whose job it is: it prints a stream for a program that asked for it.
+            // Exempt: implements {@code KStream.print}.
             .doNotHaveFullyQualifiedName("io.streamwright.kstream.Printed")
             .and()
             // Prints why an application failed if there is no logging backend.
@@ -80,7 +80,7 @@ final class BannedCallsTest {
                 || isUnseeded(target);
     }
 
-    /** A generator with a seed is fine: whoever made the seed can repeat what it draws. */
+    /** A seeded generator is allowed, because it is repeatable. */
     private static boolean isUnseeded(AccessTarget target) {
         return target instanceof CodeUnitAccessTarget unit
                 && unit.getName().equals("<init>")

@@ -6,10 +6,10 @@ import com.sun.source.tree.ImportTree;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The examples are programs of users: they see what users see. Read from their imports, as they are built after us. */
+/** The examples use only the public API. Their imports are checked, because they are compiled after this module. */
 final class ExamplesTest {
     @Test
-    void examples_useWhatProgramsMayUse() {
+    void examples_useOnlyThePublicApi() {
         List<String> forbidden = SourceTree.main()
                 .filter(file -> file.isIn("examples"))
                 .flatMap(file -> file.unit().getImports().stream()

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The protocol decides and applies: whoever calls it brings the time, and carries out what it decided. */
+/** The protocol classes do no I/O: the caller supplies the time and executes their decisions. */
 @AnalyzeClasses(packages = MainClasses.ROOT, importOptions = MainClasses.class)
 final class ProtocolIsSansIoTest {
     private static final String[] PROTOCOL = {
@@ -33,7 +33,7 @@ final class ProtocolIsSansIoTest {
             + "|org\\.slf4j\\..*"
             + "|org\\.rocksdb\\..*");
 
-    /** Of the packages above, what is a plain value or a name for one. */
+    /** The plain value types of the packages above. */
     private static final Set<String> HARMLESS = Set.of("java.util.concurrent.TimeUnit");
 
     @ArchTest

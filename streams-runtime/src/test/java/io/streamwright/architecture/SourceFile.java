@@ -8,10 +8,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /**
- * One source file, parsed. Immutable.
+ * One source file, parsed.
  *
- * @param path      from the root of the repository
- * @param unit      what the parser made of it; names are not resolved
+ * @param path from the root of the repository
+ * @param unit what the parser made of it; names are not resolved
  * @param positions where each tree of the unit stands
  */
 record SourceFile(Path path, CompilationUnitTree unit, SourcePositions positions) {

@@ -20,7 +20,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** The Java sources of all modules, read by the JDK's own parser. Immutable. */
+/** The Java sources of all modules, read by the JDK's own parser. */
 final class SourceTree {
     /** A module stands at most this deep: {@code streams-runtime/benchmarks/src/main/java}. */
     private static final int MAX_DEPTH_OF_SOURCE_ROOTS = 5;

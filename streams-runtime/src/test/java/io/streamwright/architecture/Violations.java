@@ -7,7 +7,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Condition that a class meets when a function finds nothing wrong with it. Immutable. */
+/** Condition that a class meets when a function finds nothing wrong with it. */
 final class Violations extends ArchCondition<JavaClass> {
     private final Function<JavaClass, Stream<String>> finder;
 

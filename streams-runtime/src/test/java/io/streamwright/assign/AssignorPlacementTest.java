@@ -40,7 +40,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The assignor that is configured is asked in each round, and told what became of its answer. */
+/** The configured assignor is called in each rebalance, and told whether its assignment was valid. */
 class AssignorPlacementTest {
     private static final List<Heard> HEARD = new ArrayList<>();
 
@@ -59,7 +59,7 @@ class AssignorPlacementTest {
         HEARD.clear();
     }
 
-    /** What an assignor was asked and told. */
+    /** Records the calls to an assignor. */
     private record Heard(
             Map<String, ?> configs,
             ApplicationState application,
@@ -67,7 +67,7 @@ class AssignorPlacementTest {
             GroupSubscription subscription,
             TaskAssignor.AssignmentError error) {}
 
-    /** Remembers what it hears. Owner: the test. */
+    /** Records its calls. */
     public static class Listening implements TaskAssignor {
         private final List<Map<String, ?>> configs = new ArrayList<>();
         private final List<ApplicationState> asked = new ArrayList<>();
@@ -90,7 +90,7 @@ class AssignorPlacementTest {
         }
     }
 
-    /** Gives nobody anything that was not there before. Owner: the test. */
+    /** Keeps the previous assignment. */
     public static class Repeating extends Listening {
         @Override
         public TaskAssignment assign(ApplicationState applicationState) {
@@ -100,7 +100,7 @@ class AssignorPlacementTest {
         }
     }
 
-    private static Blueprint program() {
+    private static Blueprint blueprint() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("in").groupByKey().count(Materialized.as("counts"));
         builder.<String, String>stream("other").to("out");
@@ -112,12 +112,12 @@ class AssignorPlacementTest {
     }
 
     private Placement placement(Map<String, MemberState> members) {
-        TaskLayout plan = LayoutResolver.plan(program(), "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
+        TaskLayout plan = LayoutResolver.plan(blueprint(), "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
         StreamsConfig config = new StreamsConfig(settings);
         return new AssignorPlacement(
                         AssignorPlacement.assignor(config),
                         AssignmentConfigs.of(config),
-                        () -> TaskInfos.of(program(), "app", plan.tasks(), partition -> Optional.empty()),
+                        () -> TaskInfos.of(blueprint(), "app", plan.tasks(), partition -> Optional.empty()),
                         this::ends)
                 .place(members);
     }
@@ -242,11 +242,11 @@ class AssignorPlacementTest {
     void sourceThatIsItsTablesChangelog_isBoth() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.table("in", Materialized.as("rows"));
-        Blueprint program = builder.build(optimised()).blueprint();
-        TaskLayout plan = LayoutResolver.plan(program, "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
+        Blueprint blueprint = builder.build(optimised()).blueprint();
+        TaskLayout plan = LayoutResolver.plan(blueprint, "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
 
         Map<TaskId, TaskInfo> infos = TaskInfos.of(
-                program, "app", plan.tasks(), partition -> Optional.of(Set.of("rack-" + partition.partition())));
+                blueprint, "app", plan.tasks(), partition -> Optional.of(Set.of("rack-" + partition.partition())));
 
         assertThat(Optional.ofNullable(infos.get(new TaskId(0, 1)))
                         .orElseThrow()
@@ -267,7 +267,7 @@ class AssignorPlacementTest {
     }
 
     @Test
-    void answerThatLeavesTasksOut_isRefused_andTheAssignorIsToldFirst() {
+    void assignmentThatLeavesTasksOut_isRefused_andTheAssignorIsToldFirst() {
         settings.put(StreamsConfig.TASK_ASSIGNOR_CLASS_CONFIG, Repeating.class.getName());
 
         assertThatThrownBy(() -> place(alone()))

@@ -14,9 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Spreads tasks over instances in proportion to their workers; a task stays where it is unless that instance has too many.
- *
- * <p>Immutable.
+ * Spreads tasks over instances in proportion to their workers; a task stays where it is unless that instance has too
+ * many.
  */
 final class EvenPlacement implements TaskPlacement {
     private final List<TaskId> tasks;
@@ -60,7 +59,7 @@ final class EvenPlacement implements TaskPlacement {
         return Collections.min(shares, Comparator.comparingDouble(share -> share.load(1)));
     }
 
-    /** What one instance gets. Owner: the placement. */
+    /** The tasks of one instance. */
     private record Share(String member, MemberState state, TreeSet<TaskId> tasks) {
         double load(int more) {
             return (tasks.size() + more) / (double) state.instance().workers();

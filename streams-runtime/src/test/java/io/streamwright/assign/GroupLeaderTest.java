@@ -23,13 +23,13 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.apache.kafka.common.errors.SerializationException;
 
-/** Rounds give every task to somebody, never to two, and come to rest. */
+/** Rebalances converge, with exactly one owner for every task. */
 final class GroupLeaderTest {
     private static final List<TaskId> TASKS = IntStream.range(0, 7)
             .mapToObj(partition -> new TaskId(0, partition))
             .toList();
 
-    /** Who comes (a number) or goes (its negative) before each round; members 1 to 5. */
+    /** The member (1 to 5) that joins before each rebalance; negative if it leaves. */
     @Provide
     Arbitrary<List<Integer>> changes() {
         return Arbitraries.integers().between(-5, 5).list().ofMinSize(1).ofMaxSize(20);
@@ -46,10 +46,10 @@ final class GroupLeaderTest {
             } else if (change < 0) {
                 held.remove("m" + -change);
             }
-            round(leader, held);
+            rebalance(leader, held);
         }
         int more = 0;
-        while (round(leader, held)) {
+        while (rebalance(leader, held)) {
             more++;
             assertThat(more).as("rebalances until it is stable").isLessThan(4);
         }
@@ -59,8 +59,8 @@ final class GroupLeaderTest {
         assertThat(most - fewest).isLessThanOrEqualTo(1);
     }
 
-    /** Members do what they are told. Returns whether anything has changed. */
-    private static boolean round(GroupLeader leader, Map<String, Set<TaskId>> held) {
+    /** Applies the assignments to the members, and returns whether any changed. */
+    private static boolean rebalance(GroupLeader leader, Map<String, Set<TaskId>> held) {
         Map<String, MemberState> states = new HashMap<>();
         held.forEach((member, tasks) -> states.put(member, state(tasks)));
         Map<String, MemberAssignment> parts = leader.lead(states);
@@ -80,7 +80,7 @@ final class GroupLeaderTest {
     }
 
     @Example
-    void taskThatSomebodyElseHas_isNobodysInThisRound() {
+    void taskThatSomebodyElseHas_isNobodysInThisRebalance() {
         GroupLeader leader = new GroupLeader(
                 members -> Placement.of(Map.of("new", Set.copyOf(TASKS), "old", Set.of())),
                 Set::of,
@@ -110,7 +110,7 @@ final class GroupLeaderTest {
     }
 
     @Example
-    void reasonOfARound_isWhoHasCome_orWhatNobodyHas() {
+    void rebalanceReason_namesNewMembersOrUnownedTasks() {
         MemberState late =
                 new MemberState(new Instance(new UUID(1, 2), 1, "", "", Map.of()), -1, Set.of(), Map.of(), "");
         Placement placed = Placement.of(Map.of("a", Set.of(TASKS.get(0)), "b", Set.of(TASKS.get(1))));
@@ -180,13 +180,13 @@ final class GroupLeaderTest {
                 .contains(part);
     }
 
-    private static MemberState running(String program, int generation, Set<TaskId> held) {
+    private static MemberState running(String fingerprint, int generation, Set<TaskId> held) {
         return new MemberState(
-                new Instance(new UUID(1, 2), 1, "", "", Map.of(), program), generation, held, Map.of(), "");
+                new Instance(new UUID(1, 2), 1, "", "", Map.of(), fingerprint), generation, held, Map.of(), "");
     }
 
     @Example
-    void newcomerWithAnotherProgram_isRefused_andTheOthersShareTheTasks() {
+    void newcomerWithAnotherTopology_isRefused_andTheOthersShareTheTasks() {
         GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
 
         Map<String, MemberAssignment> parts = leader.lead(Map.of(
@@ -202,7 +202,7 @@ final class GroupLeaderTest {
     }
 
     @Example
-    void leaderWithAnotherProgram_refusesItselfAndLeavesTheTasksWhereTheyAre() {
+    void leaderWithAnotherTopology_refusesItselfAndLeavesTheTasksWhereTheyAre() {
         GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS.subList(0, 1)), Set::of, Clock.system(), "mine");
 
         Map<String, MemberAssignment> parts = leader.lead(
@@ -214,10 +214,10 @@ final class GroupLeaderTest {
     }
 
     @Example
-    void firstVersion_isReadWithoutAProgram() {
+    void firstVersion_isReadWithoutAFingerprint() {
         MemberState state = state(Set.of(TASKS.get(3)));
         byte[] written = GroupFormat.write(state);
-        byte[] first = Arrays.copyOf(written, written.length - Short.BYTES); // an empty program is its length alone
+        byte[] first = Arrays.copyOf(written, written.length - Short.BYTES); // an empty fingerprint is only its length
         first[1] = 1;
 
         assertThat(GroupFormat.readState(first)).isEqualTo(state);

@@ -36,7 +36,7 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/** What an assignor answers is carried out if it is right, and refused with what is wrong if it is not. */
+/** A valid assignment is applied, and an invalid one is refused with the reason. */
 class TaskDistributionTest {
     private static final AssignmentConfigs CONFIGS = new AssignmentConfigs(100L, 1, 0, 60_000L, List.of());
     private static final ProcessId A = process(1);
@@ -97,7 +97,7 @@ class TaskDistributionTest {
         return TaskDistribution.of(assignor, CONFIGS, tasks, List.of(processes));
     }
 
-    /** An assignor that answers as the sticky one does, but for a change. */
+    /** An assignor that modifies the sticky assignor's result. */
     private static final class Changed implements TaskAssignor {
         private final UnaryOperator<List<KafkaStreamsAssignment>> change;
 
@@ -116,21 +116,21 @@ class TaskDistributionTest {
         return new Changed(change);
     }
 
-    private static KafkaStreamsAssignment of(List<KafkaStreamsAssignment> answer, ProcessId process) {
-        return answer.stream()
+    private static KafkaStreamsAssignment of(List<KafkaStreamsAssignment> result, ProcessId process) {
+        return result.stream()
                 .filter(assignment -> assignment.processId().equals(process))
                 .findFirst()
                 .orElseThrow();
     }
 
     @Test
-    void rightAnswer_givesEachProcessItsShare() {
-        TaskDistribution answer = ask(new StickyTaskAssignor(), description(A, T00, T10), description(B, T01));
+    void validAssignment_givesEachProcessItsShare() {
+        TaskDistribution result = ask(new StickyTaskAssignor(), description(A, T00, T10), description(B, T01));
 
-        assertThat(answer.error()).isEqualTo(AssignmentError.NONE);
-        assertThat(answer.isWhole()).isTrue();
-        assertThat(answer.followUp()).isEmpty();
-        assertThat(answer.shares())
+        assertThat(result.error()).isEqualTo(AssignmentError.NONE);
+        assertThat(result.isComplete()).isTrue();
+        assertThat(result.followUp()).isEmpty();
+        assertThat(result.shares())
                 .isEqualTo(Map.of(
                         A, new ProcessTasks(sorted(T00, T10), sorted()), B, new ProcessTasks(sorted(T01), sorted())));
     }
@@ -140,36 +140,36 @@ class TaskDistributionTest {
     }
 
     @Test
-    void processThatLagsBehind_getsAWarmUp_andTheFollowUpIsPassedOn() {
+    void processThatLagsBehind_getsAWarmUp_andTheFollowUpIsRequested() {
         Instant now = Instant.parse("2024-05-01T12:00:00Z");
         add(new TaskId(0, 2), true);
         Set<TaskId> all = Set.of(T00, T01, new TaskId(0, 2), T10);
 
-        TaskDistribution answer = ask(
+        TaskDistribution result = ask(
                 new HighAvailabilityTaskAssignor(Clock.fixed(now, ZoneOffset.UTC)),
                 description(A, all, Map.of(T00, 0L, T01, 100L, new TaskId(0, 2), 5L)),
                 description(B, Set.of(), Map.of(T01, 101L)));
 
         // B has nothing of 0_0 and 0_2, and of 0_1 one record less than is acceptable
-        assertThat(share(answer, A).active()).contains(T00, T01, new TaskId(0, 2));
-        assertThat(share(answer, B).standbys()).containsExactly(T01);
-        assertThat(answer.followUp()).contains(now.plusMillis(60_000));
+        assertThat(share(result, A).active()).contains(T00, T01, new TaskId(0, 2));
+        assertThat(share(result, B).standbys()).containsExactly(T01);
+        assertThat(result.followUp()).contains(now.plusMillis(60_000));
     }
 
-    private static ProcessTasks share(TaskDistribution answer, ProcessId process) {
-        return Optional.ofNullable(answer.shares().get(process)).orElseThrow();
+    private static ProcessTasks share(TaskDistribution result, ProcessId process) {
+        return Optional.ofNullable(result.shares().get(process)).orElseThrow();
     }
 
     @Test
     void severalFollowUps_theFirstCounts() {
-        TaskDistribution answer = ask(
+        TaskDistribution result = ask(
                 changed(given -> List.of(
                         given.get(0).withFollowupRebalance(Instant.ofEpochMilli(20)),
                         given.get(1).withFollowupRebalance(Instant.ofEpochMilli(10)))),
                 description(A),
                 description(B));
 
-        assertThat(answer.followUp()).contains(Instant.ofEpochMilli(10));
+        assertThat(result.followUp()).contains(Instant.ofEpochMilli(10));
     }
 
     @Test
@@ -196,7 +196,7 @@ class TaskDistributionTest {
 
     private static final class ReturnsNothing implements TaskAssignor {
         @Override
-        @SuppressWarnings("NullAway") // what a program without such checks may do
+        @SuppressWarnings("NullAway") // possible in user code without null checks
         public TaskAssignment assign(ApplicationState applicationState) {
             return null;
         }
@@ -204,7 +204,7 @@ class TaskDistributionTest {
 
     @Test
     void taskWithoutAProcess_isRefused() {
-        TaskDistribution answer = ask(
+        TaskDistribution result = ask(
                 changed(given -> {
                     given.forEach(assignment -> assignment.removeTask(new AssignedTask(T01, AssignedTask.Type.ACTIVE)));
                     of(given, B).assignTask(new AssignedTask(T01, AssignedTask.Type.STANDBY));
@@ -213,14 +213,14 @@ class TaskDistributionTest {
                 description(A),
                 description(B));
 
-        assertThat(answer.error()).isEqualTo(AssignmentError.NONE);
-        assertThat(answer.isWhole()).isFalse();
-        assertRefused(answer, "left tasks=[0_1] without a process");
+        assertThat(result.error()).isEqualTo(AssignmentError.NONE);
+        assertThat(result.isComplete()).isFalse();
+        assertRefused(result, "left tasks=[0_1] without a process");
     }
 
     @Test
     void taskOfTwoProcesses_isRefused() {
-        TaskDistribution answer = ask(
+        TaskDistribution result = ask(
                 changed(given -> {
                     given.forEach(assignment -> assignment.assignTask(new AssignedTask(T00, AssignedTask.Type.ACTIVE)));
                     return given;
@@ -228,13 +228,13 @@ class TaskDistributionTest {
                 description(A),
                 description(B));
 
-        assertThat(answer.error()).isEqualTo(AssignmentError.ACTIVE_TASK_ASSIGNED_MULTIPLE_TIMES);
-        assertRefused(answer, "error=ACTIVE_TASK_ASSIGNED_MULTIPLE_TIMES tasks=[0_0]");
+        assertThat(result.error()).isEqualTo(AssignmentError.ACTIVE_TASK_ASSIGNED_MULTIPLE_TIMES);
+        assertRefused(result, "error=ACTIVE_TASK_ASSIGNED_MULTIPLE_TIMES tasks=[0_0]");
     }
 
     @Test
     void standbyOfNothing_isRefused() {
-        TaskDistribution answer = ask(
+        TaskDistribution result = ask(
                 changed(given -> {
                     of(given, B).assignTask(new AssignedTask(T10, AssignedTask.Type.STANDBY));
                     return given;
@@ -242,39 +242,39 @@ class TaskDistributionTest {
                 description(A, T10),
                 description(B, T00, T01));
 
-        assertThat(answer.error()).isEqualTo(AssignmentError.INVALID_STANDBY_TASK);
-        assertRefused(answer, "error=INVALID_STANDBY_TASK tasks=[1_0]");
+        assertThat(result.error()).isEqualTo(AssignmentError.INVALID_STANDBY_TASK);
+        assertRefused(result, "error=INVALID_STANDBY_TASK tasks=[1_0]");
     }
 
     @Test
     void unknownTask_isRefused() {
-        TaskDistribution answer = ask(
+        TaskDistribution result = ask(
                 changed(given -> {
                     of(given, A).assignTask(new AssignedTask(new TaskId(7, 7), AssignedTask.Type.ACTIVE));
                     return given;
                 }),
                 description(A));
 
-        assertThat(answer.error()).isEqualTo(AssignmentError.UNKNOWN_TASK_ID);
-        assertRefused(answer, "error=UNKNOWN_TASK_ID tasks=[7_7]");
+        assertThat(result.error()).isEqualTo(AssignmentError.UNKNOWN_TASK_ID);
+        assertRefused(result, "error=UNKNOWN_TASK_ID tasks=[7_7]");
     }
 
     @Test
     void forgottenProcess_isRefused() {
-        TaskDistribution answer = ask(
+        TaskDistribution result = ask(
                 changed(given -> given.stream()
                         .filter(assignment -> !assignment.processId().equals(B))
                         .toList()),
                 description(A, T00),
                 description(B));
 
-        assertThat(answer.error()).isEqualTo(AssignmentError.MISSING_PROCESS_ID);
-        assertRefused(answer, "error=MISSING_PROCESS_ID tasks=[] processes=[" + B + "]");
+        assertThat(result.error()).isEqualTo(AssignmentError.MISSING_PROCESS_ID);
+        assertRefused(result, "error=MISSING_PROCESS_ID tasks=[] processes=[" + B + "]");
     }
 
     @Test
     void unknownProcess_isRefused_withTheTasksItGot() {
-        TaskDistribution answer = ask(
+        TaskDistribution result = ask(
                 changed(given -> {
                     given.add(KafkaStreamsAssignment.of(
                             process(9), Set.of(new AssignedTask(T00, AssignedTask.Type.STANDBY))));
@@ -282,8 +282,8 @@ class TaskDistributionTest {
                 }),
                 description(A));
 
-        assertThat(answer.error()).isEqualTo(AssignmentError.UNKNOWN_PROCESS_ID);
-        assertRefused(answer, "error=UNKNOWN_PROCESS_ID tasks=[0_0] processes=[" + process(9) + "]");
+        assertThat(result.error()).isEqualTo(AssignmentError.UNKNOWN_PROCESS_ID);
+        assertRefused(result, "error=UNKNOWN_PROCESS_ID tasks=[0_0] processes=[" + process(9) + "]");
     }
 
     @Test
@@ -298,8 +298,8 @@ class TaskDistributionTest {
                 .hasMessageContaining("assigns tasks to process " + A + " twice");
     }
 
-    private static void assertRefused(TaskDistribution answer, String what) {
-        assertThatThrownBy(answer::shares)
+    private static void assertRefused(TaskDistribution result, String what) {
+        assertThatThrownBy(result::shares)
                 .isInstanceOf(StreamsException.class)
                 .hasMessageContaining("task assignor " + Changed.class.getName())
                 .hasMessageContaining(what);

@@ -79,7 +79,7 @@ class ProcessLockTest {
     static final class Taker {
         private Taker() {}
 
-        @SuppressWarnings("SystemOut") // it is how it answers
+        @SuppressWarnings("SystemOut") // reports the result to the parent process
         public static void main(String[] arguments) throws IOException {
             try (FileChannel channel = FileChannel.open(Path.of(arguments[0]), StandardOpenOption.WRITE);
                     FileLock lock = channel.tryLock()) {

@@ -89,7 +89,7 @@ interface FencingContract extends LogContractSteps {
     // ---- timeout
 
     @Test
-    default void transactionOlderThanItsTimeout_isAborted_andItsWriterGoesOnAfterAbort() {
+    default void transactionOlderThanItsTimeout_isAborted_andItsWriterContinuesAfterAbort() {
         // given
         TransactionalWriter writer = log().openWriter(new WriterOptions("w", shortTimeout(), LONG));
         writer.begin();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.TopicPartition;
 
-/** The words in which the contract of a log is written: what a test does with {@link LogClient}, and nothing else. */
+/** The steps that contract tests share. They use only {@link LogClient}. */
 interface LogContractSteps {
     TopicPartition P0 = new TopicPartition("words", 0);
     TopicPartition P1 = new TopicPartition("words", 1);
@@ -21,7 +21,7 @@ interface LogContractSteps {
     /** Returns the log of this test, with the topic of the partitions above. */
     LogClient log();
 
-    /** Closes the log and opens it again with what is in it. */
+    /** Closes and reopens the log, keeping its data. */
     void reopen();
 
     /** Lets so much time pass for the log that is open. */

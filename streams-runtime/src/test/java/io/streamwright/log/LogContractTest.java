@@ -4,12 +4,12 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** What every log must do for the engine, seen through {@link LogClient} alone. A log's own test extends it and opens the log. */
+/** The contract of {@link LogClient}. Each log's test extends this class and opens the log. */
 public abstract class LogContractTest
         implements TransactionContract, FencingContract, OffsetContract, ReadingContract, TopicContract {
     private LogClient log;
 
-    /** Opens the log of this test; the second time with what is in it. */
+    /** Opens this test's log. A second call reopens it with its data. */
     protected abstract LogClient open();
 
     @BeforeEach

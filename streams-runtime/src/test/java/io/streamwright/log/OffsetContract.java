@@ -162,7 +162,7 @@ interface OffsetContract extends LogContractSteps {
     }
 
     @Test
-    default void nextWriterOfAName_goesOnAtItsPosition_thoughTheFirstNeverClosed() {
+    default void nextWriterOfAName_continuesAtItsPosition_thoughTheFirstNeverClosed() {
         // given one whose process was killed, as far as the log can tell
         TopicWriter<String, String> killed = writerOfPositions();
         killed.write("a", "one");

@@ -15,7 +15,7 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.junit.jupiter.api.Test;
 
-/** What a reader must do. */
+/** The contract of readers. */
 interface ReadingContract extends LogContractSteps {
 
     @Test
@@ -47,7 +47,7 @@ interface ReadingContract extends LogContractSteps {
     }
 
     @Test
-    default void pausedPartition_isNotReturned_andGoesOnWhereItWas() {
+    default void pausedPartition_isNotReturned_andContinuesWhereItWas() {
         // given
         commitValues("w", P0, "a");
         commitValues("w", P1, "b");

@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Test;
 
-/** What a log must do with topics, and what it keeps when it is opened again. */
+/** The contract of topics, including durability across a reopen. */
 interface TopicContract extends LogContractSteps {
     // ---- topics
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What closing a writer does to records that no commit has ended. */
+/** Closing a writer that has uncommitted records. */
 final class TopicWriterCloseTest {
     private static final String TOPIC = "lines";
 
@@ -44,7 +44,7 @@ final class TopicWriterCloseTest {
             writer.commit("1");
             writer.write("a", "two");
         }
-        // when the next one goes on where the committed position is
+        // when the next writer resumes at the committed position
         try (TopicWriter<String, String> writer = open("positions")) {
             assertThat(writer.committedPosition()).hasValue("1");
             writer.write("a", "two");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a typed writer does after the log failed to commit, and then to abort. */
+/** A typed writer after a failed commit or abort. */
 final class TopicWriterFailureTest {
     private static final String TOPIC = "lines";
     private static final String WRITER = "copy";
@@ -73,15 +73,15 @@ final class TopicWriterFailureTest {
     }
 
     @Test
-    void commitWhoseAnswerIsLost_letsOnlyANewWriterGoOn() {
+    void commitWhoseResponseIsLost_letsOnlyANewWriterContinue() {
         // given
-        KafkaException lostAnswer = new KafkaStorageException("the response is lost");
+        KafkaException lostResponse = new KafkaStorageException("the response is lost");
         try (TopicWriter<String, String> writer = open()) {
             writer.write("a", "one");
-            log.lostAnswers.add(lostAnswer);
+            log.lostResponses.add(lostResponse);
             log.abortFailures.add(new ProducerFencedException("it was committed"));
             // when
-            assertThatThrownBy(() -> writer.commit("1")).isSameAs(lostAnswer);
+            assertThatThrownBy(() -> writer.commit("1")).isSameAs(lostResponse);
             // then
             for (Runnable call : List.<Runnable>of(
                     () -> writer.write("a", "two"),
@@ -91,7 +91,7 @@ final class TopicWriterFailureTest {
                 assertThatThrownBy(call::run)
                         .isInstanceOf(KafkaException.class)
                         .hasMessageContainingAll(WRITER, TOPIC, "open the writer again and ask for its position")
-                        .hasCause(lostAnswer);
+                        .hasCause(lostResponse);
             }
         }
         try (TopicWriter<String, String> again = open()) {
@@ -113,11 +113,11 @@ final class TopicWriterFailureTest {
         return values;
     }
 
-    /** A log in memory whose writers fail when told to. Owner: the test. */
+    /** A log in memory whose writers fail when told to. */
     private static final class FailingLog implements LogClient {
         private final LogClient real;
         private final Queue<KafkaException> commitFailures = new ArrayDeque<>();
-        private final Queue<KafkaException> lostAnswers = new ArrayDeque<>();
+        private final Queue<KafkaException> lostResponses = new ArrayDeque<>();
         private final Queue<KafkaException> abortFailures = new ArrayDeque<>();
         private int aborts;
 
@@ -183,10 +183,10 @@ final class TopicWriterFailureTest {
             if (failure != null) {
                 return CompletableFuture.failedFuture(failure);
             }
-            KafkaException lostAnswer = log.lostAnswers.poll();
-            if (lostAnswer != null) {
+            KafkaException lostResponse = log.lostResponses.poll();
+            if (lostResponse != null) {
                 real.commit().join();
-                return CompletableFuture.failedFuture(lostAnswer);
+                return CompletableFuture.failedFuture(lostResponse);
             }
             return real.commit();
         }

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Typed writers and readers of topics, for programs and tests. */
 final class TopicWriterReaderTest {
     private static final String ADDRESS = "memory:typed";
     private static final Duration LONG = Duration.ofSeconds(20);
@@ -127,7 +126,7 @@ final class TopicWriterReaderTest {
     }
 
     @Test
-    void readAll_endsAtWhatIsStable_andPollGoesOnBehindIt() {
+    void readAll_endsAtWhatIsStable_andPollContinuesBehindIt() {
         try (TopicWriter<String, Integer> writer = writer();
                 TopicReader<String, Integer> reader = reader()) {
             for (int i = 0; i < 100; i++) {
@@ -151,7 +150,7 @@ final class TopicWriterReaderTest {
         first.write("a", 1);
         first.commit("line 1");
         first.write("b", 2);
-        // when the program dies before the second commit: its client is gone, its membership ended with the process
+        // when the application dies before the second commit: its client is gone, its membership ended with the process
         first.close();
         TopicWriter<String, Integer> second = writer("file-1");
         // then
@@ -181,7 +180,7 @@ final class TopicWriterReaderTest {
     }
 
     @Test
-    void recordThatIsTooLarge_dropsTheTransaction_andTheWriterGoesOn() {
+    void recordThatIsTooLarge_dropsTheTransaction_andTheWriterContinues() {
         log.topics().create(new TopicSpec("small", 1, Map.of("max.message.bytes", "200")));
         try (TopicWriter<String, String> writer =
                 TopicWriter.open(log, "small", new StringSerializer(), new StringSerializer(), "small")) {
@@ -210,7 +209,7 @@ final class TopicWriterReaderTest {
     }
 
     @Test
-    void recordThatCannotBeRead_isNamed_andTheReaderGoesOnBehindIt() {
+    void recordThatCannotBeRead_isNamed_andTheReaderContinuesBehindIt() {
         // given
         try (TopicWriter<String, String> writer =
                 TopicWriter.open(log, "t", new StringSerializer(), new StringSerializer(), "strings")) {

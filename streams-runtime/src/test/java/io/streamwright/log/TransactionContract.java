@@ -22,7 +22,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.Test;
 
-/** What a transaction must do to what readers see. */
+/** The contract of transactions, as seen by readers. */
 interface TransactionContract extends LogContractSteps {
     // ---- visibility
 
@@ -198,7 +198,7 @@ interface TransactionContract extends LogContractSteps {
     }
 
     @Test
-    default void recordAboveTheTopicsLimit_isRefused_andTheTransactionGoesOn() {
+    default void recordAboveTheTopicsLimit_isRefused_andTheTransactionContinues() {
         // given
         log().topics().create(new TopicSpec("small", 1, Map.of("max.message.bytes", "1000")));
         TopicPartition small = new TopicPartition("small", 0);
@@ -226,7 +226,7 @@ interface TransactionContract extends LogContractSteps {
     }
 
     @Test
-    default void appendToUnknownPartition_isRefused_andTheTransactionGoesOn() {
+    default void appendToUnknownPartition_isRefused_andTheTransactionContinues() {
         TransactionalWriter writer = writer("w");
         writer.begin();
         assertThatThrownBy(() -> append(writer, new TopicPartition("nowhere", 0), "a"))

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whatever the steps of an end throw, all of them are taken. */
+/** All shutdown steps run, even if some throw. */
 final class LastStepsTest {
     private final List<String> taken = new ArrayList<>();
 

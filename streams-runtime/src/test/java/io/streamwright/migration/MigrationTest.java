@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An application is stopped on Kafka Streams and goes on here, and the other way round, as if it had never been stopped. */
+/** An application moves from Kafka Streams to this library and back, with the results of an uninterrupted run. */
 @Tag("broker")
 final class MigrationTest {
     private static final int PARTITIONS = 2;
@@ -106,16 +106,16 @@ final class MigrationTest {
         return events;
     }
 
-    static List<Program> programs() {
+    static List<Application> applications() {
         return List.of(
-                new Program(
+                new Application(
                         "shop",
                         io.streamwright.migration.before.Shop::addTo,
                         io.streamwright.migration.after.Shop::addTo,
                         Set.of("purchases", "names", "cities"),
                         Set.of("by-article", "by-time", "homes"),
                         Set.of()),
-                new Program(
+                new Application(
                         "till",
                         io.streamwright.migration.before.Till::addTo,
                         io.streamwright.migration.after.Till::addTo,
@@ -125,10 +125,10 @@ final class MigrationTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programs")
-    void resultsAreThoseOfAnUninterruptedRun(Program program) throws Exception {
-        MovingApp moving = app(program, program.name + "-");
-        MovingApp staying = app(program, "still-" + program.name + "-");
+    @MethodSource("applications")
+    void resultsAreThoseOfAnUninterruptedRun(Application application) throws Exception {
+        MovingApp moving = app(application, application.name + "-");
+        MovingApp staying = app(application, "still-" + application.name + "-");
         try (KafkaStreams uninterrupted = staying.startBefore("at_least_once")) {
             for (int leg = 0; leg < 4; leg++) {
                 boolean isHere = leg % 2 == 1;
@@ -145,13 +145,13 @@ final class MigrationTest {
             uninterrupted.close();
         }
         SoftAssertions all = new SoftAssertions();
-        for (String output : program.tables) {
+        for (String output : application.tables) {
             all.assertThat(table(moving.topics() + output))
                     .as(output)
                     .isNotEmpty()
                     .isEqualTo(table(staying.topics() + output));
         }
-        for (String output : program.events) {
+        for (String output : application.events) {
             all.assertThat(events(moving.topics() + output))
                     .as(output)
                     .isNotEmpty()
@@ -162,7 +162,7 @@ final class MigrationTest {
 
     @Test
     void instancesThatWereClosedAndDidNotLeave_areWaitedFor() throws Exception {
-        Program shop = programs().get(0);
+        Application shop = applications().get(0);
         MovingApp app = app(shop, "left-");
         app.settings().put("consumer.session.timeout.ms", 6_000);
         app.settings().put("consumer.heartbeat.interval.ms", 1_000);
@@ -195,11 +195,11 @@ final class MigrationTest {
         }
     }
 
-    private MovingApp app(Program program, String topics) {
-        Stream.of(program.inputs, program.tables, program.events)
+    private MovingApp app(Application application, String topics) {
+        Stream.of(application.inputs, application.tables, application.events)
                 .flatMap(Set::stream)
                 .forEach(name -> log.topics().create(new TopicSpec(topics + name, PARTITIONS, Map.of())));
-        return new MovingApp(log, settings(topics + "app"), topics, program.inputs, program.before, program.after);
+        return new MovingApp(log, settings(topics + "app"), topics, application.inputs, application.before, application.after);
     }
 
     private void writeLeg(MovingApp app, int leg, boolean isHere) {
@@ -241,12 +241,12 @@ final class MigrationTest {
     }
 
     /**
-     * A program that is there for both libraries. Immutable.
+     * A topology written for both libraries.
      *
      * @param tables outputs of which the last value of each key counts
      * @param events outputs of which each record counts
      */
-    record Program(
+    record Application(
             String name,
             BiConsumer<org.apache.kafka.streams.StreamsBuilder, String> before,
             BiConsumer<StreamsBuilder, String> after,

@@ -17,16 +17,13 @@ import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 
 /**
- * An application whose program is there for both libraries: runs on either, with the same settings.
+ * An application that runs on either library with the same settings.
  *
- * <p>Owner: the test.
- *
- * @param log knows how far it has got
- * @param settings those of the application
- * @param topics begin of the names of its topics
- * @param inputs rest of the names of those that it reads
- * @param before the program for Kafka Streams
- * @param after the program for this library
+ * @param log reports its progress
+ * @param topics the prefix of its topic names
+ * @param inputs its input topics, without the prefix
+ * @param before the topology for Kafka Streams
+ * @param after the topology for this library
  */
 record MovingApp(
         LogClient log,
@@ -60,7 +57,7 @@ record MovingApp(
         }
     }
 
-    /** Waits until nothing is left to read of the inputs, nor of what the program has written for itself. */
+    /** Waits until the input and repartition topics are consumed. */
     void awaitCommitted() {
         String id = settings.getProperty("application.id");
         await().atMost(LONG)

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs for Kafka Streams run here with other imports alone, and write what they wrote there. */
+/** Kafka Streams applications run here with only their imports changed, and write the same records. */
 final class PortedProgramsTest {
     private static final Path HERE = Path.of("src/test/java/io/streamwright/porting");
     private static final int RECORDS = 400;
@@ -34,23 +34,23 @@ final class PortedProgramsTest {
     @TempDir
     private Path directory;
 
-    static List<Program> programs() {
+    static List<Application> applications() {
         return List.of(
-                new Program(
+                new Application(
                         "OrderFulfilment",
                         io.streamwright.porting.before.OrderFulfilment::topology,
                         io.streamwright.porting.after.OrderFulfilment::topology,
                         List.of("complaints", "warehouse", "warehouse-express", "turnover"),
                         random -> switch (random.nextInt(6)) {
                             case 0 ->
-                                Program.record("products", "p" + random.nextInt(4), "name:" + (1 + random.nextInt(9)));
+                                Application.record("products", "p" + random.nextInt(4), "name:" + (1 + random.nextInt(9)));
                             case 1 ->
-                                Program.record(
+                                Application.record(
                                         "customers",
                                         "c" + random.nextInt(4),
                                         "Ann:" + List.of("Express", "Normal").get(random.nextInt(2)));
                             default ->
-                                Program.record(
+                                Application.record(
                                         "orders",
                                         "o" + random.nextInt(200),
                                         List.of(
@@ -60,30 +60,30 @@ final class PortedProgramsTest {
                                                         " ")
                                                 .get(Math.max(0, random.nextInt(12) - 9)));
                         }),
-                new Program(
+                new Application(
                         "PageVisits",
                         io.streamwright.porting.before.PageVisits::topology,
                         io.streamwright.porting.after.PageVisits::topology,
                         List.of("visits", "bursts", "popular", "profiles"),
                         random -> random.nextInt(8) == 0
-                                ? Program.record(
+                                ? Application.record(
                                         "purchases", "v" + random.nextInt(4), Integer.toString(random.nextInt(90)))
-                                : Program.record("views", "v" + random.nextInt(4), "TIME page" + random.nextInt(3))),
-                new Program(
+                                : Application.record("views", "v" + random.nextInt(4), "TIME page" + random.nextInt(3))),
+                new Application(
                         "BranchAccounts",
                         io.streamwright.porting.before.BranchAccounts::topology,
                         io.streamwright.porting.after.BranchAccounts::topology,
                         List.of("lapsed", "statements", "branch-sums"),
                         random -> switch (random.nextInt(8)) {
                             case 0 ->
-                                Program.record("branches", "b" + random.nextInt(3), "branch " + random.nextInt(9));
+                                Application.record("branches", "b" + random.nextInt(3), "branch " + random.nextInt(9));
                             case 1 ->
-                                Program.record("accounts", "a" + random.nextInt(6), "b" + random.nextInt(3) + ":Ann");
+                                Application.record("accounts", "a" + random.nextInt(6), "b" + random.nextInt(3) + ":Ann");
                             case 2, 3, 4 ->
-                                Program.record(
+                                Application.record(
                                         "authorizations", "n" + random.nextInt(60), "a" + random.nextInt(6) + ":7");
                             default ->
-                                Program.record(
+                                Application.record(
                                         "settlements",
                                         "n" + random.nextInt(60),
                                         "a" + random.nextInt(6) + ":" + random.nextInt(99));
@@ -91,7 +91,7 @@ final class PortedProgramsTest {
     }
 
     /**
-     * A program, its topics, and what they hold. Immutable.
+     * An application with its topics and input.
      *
      * @param source the name of its class
      * @param before builds it for Kafka Streams
@@ -99,7 +99,7 @@ final class PortedProgramsTest {
      * @param outputs the topics that it writes
      * @param input makes a record for one of those that it reads
      */
-    record Program(
+    record Application(
             String source,
             Supplier<org.apache.kafka.streams.Topology> before,
             Supplier<Topology> after,
@@ -115,7 +115,7 @@ final class PortedProgramsTest {
             return new ProducerRecord<>(topic, key, value);
         }
 
-        /** Time goes on, but for some records that are late. */
+        /** Timestamps increase, except for some late records. */
         List<ProducerRecord<String, String>> records() {
             Random random = new Random(SEED);
             List<ProducerRecord<String, String>> records = new ArrayList<>();
@@ -142,10 +142,10 @@ final class PortedProgramsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programs")
-    void portedProgram_differsInImportsAndTheNameOfTheClassAlone(Program program) throws IOException {
+    @MethodSource("applications")
+    void portedApplication_differsInImportsAndTheNameOfTheClassAlone(Application application) throws IOException {
         // given
-        String before = Files.readString(HERE.resolve("before/" + program.source + ".java"));
+        String before = Files.readString(HERE.resolve("before/" + application.source + ".java"));
         // when
         String ported = before.replace("org.apache.kafka.streams.KafkaStreams", "io.streamwright.runtime.StreamsApp")
                 .replace("org.apache.kafka.streams", "io.streamwright")
@@ -153,11 +153,11 @@ final class PortedProgramsTest {
                 .replace("porting.before", "porting.after");
         // then
         assertThat(before.lines().count()).isGreaterThan(100);
-        assertThat(sorted(Files.readString(HERE.resolve("after/" + program.source + ".java"))))
+        assertThat(sorted(Files.readString(HERE.resolve("after/" + application.source + ".java"))))
                 .isEqualTo(sorted(ported));
     }
 
-    /** The formatter sorts imports and breaks lines anew where names have another length. */
+    /** Ignores import order and line breaks, which depend on the lengths of names. */
     private static String sorted(String source) {
         int body = source.indexOf("/**");
         return source.lines()
@@ -168,10 +168,10 @@ final class PortedProgramsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programs")
-    void portedProgram_isDescribedAsBefore(Program program) {
-        assertThat(withoutAddresses(program.after.get().describe()))
-                .isEqualTo(withoutAddresses(program.before.get().describe()));
+    @MethodSource("applications")
+    void portedApplication_isDescribedAsBefore(Application application) {
+        assertThat(withoutAddresses(application.after.get().describe()))
+                .isEqualTo(withoutAddresses(application.before.get().describe()));
     }
 
     /** Objects without a text of their own are shown with an address. */
@@ -180,16 +180,16 @@ final class PortedProgramsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programs")
-    void portedProgram_writesWhatItWroteBefore(Program program) {
-        List<ProducerRecord<String, String>> input = program.records();
+    @MethodSource("applications")
+    void portedApplication_writesWhatItWroteBefore(Application application) {
+        List<ProducerRecord<String, String>> input = application.records();
         Map<String, List<String>> expected = new TreeMap<>();
         try (org.apache.kafka.streams.TopologyTestDriver driver =
-                new org.apache.kafka.streams.TopologyTestDriver(program.before.get(), settings(), Instant.EPOCH)) {
+                new org.apache.kafka.streams.TopologyTestDriver(application.before.get(), settings(), Instant.EPOCH)) {
             for (ProducerRecord<String, String> record : input) {
                 driver.createInputTopic(record.topic(), new StringSerializer(), new StringSerializer())
                         .pipeInput(new org.apache.kafka.streams.test.TestRecord<>(record));
-                for (String topic : program.outputs) {
+                for (String topic : application.outputs) {
                     driver.createOutputTopic(topic, new StringDeserializer(), new StringDeserializer())
                             .readRecordsToList()
                             .forEach(out -> note(expected, topic, out.key(), out.value(), out.timestamp()));
@@ -197,18 +197,18 @@ final class PortedProgramsTest {
             }
         }
         Map<String, List<String>> written = new TreeMap<>();
-        try (TopologyTestDriver driver = new TopologyTestDriver(program.after.get(), settings(), Instant.EPOCH)) {
+        try (TopologyTestDriver driver = new TopologyTestDriver(application.after.get(), settings(), Instant.EPOCH)) {
             for (ProducerRecord<String, String> record : input) {
                 driver.createInputTopic(record.topic(), new StringSerializer(), new StringSerializer())
                         .pipeInput(new TestRecord<>(record));
-                for (String topic : program.outputs) {
+                for (String topic : application.outputs) {
                     driver.createOutputTopic(topic, new StringDeserializer(), new StringDeserializer())
                             .readRecordsToList()
                             .forEach(out -> note(written, topic, out.key(), out.value(), out.timestamp()));
                 }
             }
         }
-        assertThat(expected.keySet()).as("every topic is written").hasSameElementsAs(program.outputs);
+        assertThat(expected.keySet()).as("every topic is written").hasSameElementsAs(application.outputs);
         assertThat(written).as("seed %d", SEED).isEqualTo(expected);
     }
 

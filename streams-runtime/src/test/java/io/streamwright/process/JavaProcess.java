@@ -10,13 +10,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A process that runs a class of the tests, on the class path of this one, until it is killed.
- *
- * <p>Owner: the test.
- */
+/** A process that runs a class of the tests, on the class path of this one, until it is killed. */
 public final class JavaProcess {
-    /** So long it lives at most: whoever waits for its output does not wait for ever. */
+    /** Bounds the lifetime, so that a test waiting for output cannot hang. */
     private static final long LIFETIME_SECONDS = 120;
 
     private final Process process;
@@ -28,7 +24,7 @@ public final class JavaProcess {
     }
 
     /**
-     * Returns what starts a process.
+     * Returns a builder for the process.
      *
      * @param home a directory of its own; others that are started when it has ended may have the same
      */
@@ -65,7 +61,7 @@ public final class JavaProcess {
         return output.readLine();
     }
 
-    /** Kills it, as {@code kill -9} does, and returns what it has printed and nobody has read. */
+    /** Kills the process, like {@code kill -9}, and returns its unread output. */
     public List<String> kill() throws IOException, InterruptedException {
         process.toHandle().destroyForcibly(); // unlike the process itself, it leaves its output readable
         process.waitFor();
@@ -73,9 +69,9 @@ public final class JavaProcess {
     }
 
     /**
-     * Kills it when it has printed so many lines, in the middle of whatever it does behind them, and returns these lines.
+     * Kills the process once it has printed {@code lineCount} lines, and returns them.
      *
-     * @throws IllegalStateException if it ends by itself before
+     * @throws IllegalStateException if it exits first
      */
     public List<String> killAfter(int lineCount) throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();

@@ -10,7 +10,7 @@ import io.streamwright.runtime.StreamsApp;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Tells somebody of a transaction that does not get through, and goes on by rules of its own. Immutable. */
+/** Alerts on a transaction that keeps failing, and responds by custom rules. */
 final class AlertOnTheThird {
     private AlertOnTheThird() {}
 

@@ -5,7 +5,7 @@ import io.streamwright.errors.LogAndContinueExceptionHandler;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import java.util.Properties;
 
-/** Sends input that cannot be read or processed to a topic of its own. Immutable. */
+/** Sends input that cannot be read or processed to a topic of its own. */
 final class DeadLetterSettings {
     private DeadLetterSettings() {}
 

@@ -5,7 +5,7 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
 import java.util.Properties;
 
-/** Gives exceptions of a client library their categories. Immutable. */
+/** Gives exceptions of a client library their categories. */
 final class OwnCategories {
     private OwnCategories() {}
 
@@ -19,7 +19,7 @@ final class OwnCategories {
         // recipe: end
     }
 
-    /** What a client library throws. */
+    /** An exception of a client library. */
     static class ServiceException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -24,11 +24,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * A log in memory with a topic that recipes read and one that they write, and faults at its calls.
- *
- * <p>Owner: the test.
- */
+/** A log in memory with a topic that recipes read and one that they write, and faults at its calls. */
 final class RecipeLog implements AutoCloseable {
     static final Duration LONG = Duration.ofSeconds(30);
 

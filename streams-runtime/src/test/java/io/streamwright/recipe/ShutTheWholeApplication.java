@@ -8,7 +8,7 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.runtime.StreamsApp;
 
-/** Stops every instance where one cannot go on. Immutable. */
+/** Stops all instances when one cannot continue. */
 final class ShutTheWholeApplication {
     private ShutTheWholeApplication() {}
 

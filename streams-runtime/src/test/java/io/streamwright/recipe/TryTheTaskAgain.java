@@ -4,7 +4,7 @@ import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExcept
 import io.streamwright.runtime.StreamsApp;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Has a task that failed try again, a few times in the life of the application. Immutable. */
+/** Has a task that failed try again, a few times in the life of the application. */
 final class TryTheTaskAgain {
     private TryTheTaskAgain() {}
 

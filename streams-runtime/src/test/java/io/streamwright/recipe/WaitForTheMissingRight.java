@@ -10,7 +10,7 @@ import io.streamwright.errors.ErrorCategory;
 import java.time.Duration;
 import java.util.Properties;
 
-/** Waits for somebody to give a right, or to create a topic, instead of stopping. Immutable. */
+/** Waits for an ACL to be granted or a topic to be created, instead of stopping. */
 final class WaitForTheMissingRight {
     private WaitForTheMissingRight() {}
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An application that was reset begins anew; on each log, and nothing else is changed. */
+/** On each log, a reset makes an application start over and changes nothing else. */
 @Tag("broker")
 final class ApplicationResetTest {
     private static final String INPUT = "resets-in";
@@ -187,7 +187,7 @@ final class ApplicationResetTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("logs")
-    void applicationThatWasReset_beginsAnew(Supplier<String> log) throws Exception {
+    void applicationThatWasReset_restarts(Supplier<String> log) throws Exception {
         String address = log.get();
         Properties settings = settings(address, "resets");
         Properties other = settings(address, "resets-too");

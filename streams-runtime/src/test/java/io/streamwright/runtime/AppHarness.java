@@ -27,11 +27,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * A log in memory and what a test needs to run applications on it.
- *
- * <p>Owner: the test.
- */
+/** A log, in memory by default, with helpers to run applications on it. */
 final class AppHarness implements AutoCloseable {
     static final Duration LONG = Duration.ofSeconds(30);
 
@@ -147,7 +143,7 @@ final class AppHarness implements AutoCloseable {
         }
     }
 
-    /** Returns what an application has failed of, when it has ended. */
+    /** Returns an application's failure once it has stopped. */
     static Throwable awaitFailure(StreamsApp app) {
         await().atMost(LONG).until(app::state, State.ERROR::equals);
         return app.failure().orElseThrow();

@@ -15,7 +15,7 @@ import org.apache.kafka.common.metrics.MetricsReporter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a reporter hears of an application. */
+/** The metrics that a reporter receives. */
 final class AppMetricsTest {
     private static final Queue<String> ADDED = new ConcurrentLinkedQueue<>();
     private static final AtomicBoolean CLOSED = new AtomicBoolean();
@@ -61,7 +61,7 @@ final class AppMetricsTest {
         return app.metrics().get(found).metricValue();
     }
 
-    /** Notes what it is told. */
+    /** Records its calls. */
     public static final class Listening implements MetricsReporter {
         @Override
         public void init(List<KafkaMetric> metrics) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A commit whose answer never came: whether or not it took effect, every record counts once, and other tasks go on. What all other
- * errors of a commit lead to, {@link ErrorTableWalkTest} shows.
+ * When the response to a commit is lost, every record counts once and other tasks continue, whether or not the commit
+ * took effect. {@link ErrorTableWalkTest} covers the other commit errors.
  */
 class CommitReplyLostTest {
     private static final String STRUCK = "app-0_1";
@@ -62,17 +62,17 @@ class CommitReplyLostTest {
     @EnumSource(
             value = LogCall.class,
             names = {"OPEN_WRITER", "COMMITTED_OFFSETS", "STABLE_OFFSETS"})
-    void commitThatTookEffect_countsOnce_alsoIfTheQuestionWhetherItDidFails(LogCall question)
+    void commitThatTookEffect_countsOnce_alsoIfTheCheckWhetherItDidFails(LogCall request)
             throws InterruptedException {
         try (StreamsApp app = startCaughtUp()) {
-            // given the first answers to a task that asks what became of its commit are lost as well
+            // given that the task's first requests for the commit's outcome fail too
             Fault lost = log.at(LogCall.COMMIT)
                     .ofWriter(STRUCK)
                     .afterItTookEffect()
                     .run(() -> {
-                        FaultBuilder asked = log.at(question).times(2);
-                        if (question.hasTopics()) {
-                            asked.ofTopic(question == LogCall.STABLE_OFFSETS ? words.changelog() : words.input());
+                        FaultBuilder asked = log.at(request).times(2);
+                        if (request.hasTopics()) {
+                            asked.ofTopic(request == LogCall.STABLE_OFFSETS ? words.changelog() : words.input());
                         } else {
                             asked.ofWriter(STRUCK);
                         }
@@ -86,14 +86,14 @@ class CommitReplyLostTest {
             // then
             words.writeDump();
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
-            assertThat(struckTask.openings()).isEqualTo(question == LogCall.OPEN_WRITER ? 4 : 2);
+            assertThat(struckTask.openings()).isEqualTo(request == LogCall.OPEN_WRITER ? 4 : 2);
         }
         assertOtherNotInterrupted();
         words.assertExactlyOnce();
     }
 
     @Test
-    void commitsThatAllTookEffectAndAllLostTheirAnswers_countOnce() throws InterruptedException {
+    void commitsThatAllTookEffectAndAllLostTheirResponses_countOnce() throws InterruptedException {
         int losses = 15; // more than errors in a row without progress would be borne
         try (StreamsApp app = startCaughtUp()) {
             Fault lost = log.at(LogCall.COMMIT)
@@ -114,7 +114,7 @@ class CommitReplyLostTest {
     }
 
     @Test
-    void commitThatTookEffect_andIsNeverAnswered_isGivenUpAndCountsOnce() throws InterruptedException {
+    void commitThatTookEffect_andGetsNoResponse_isGivenUpAndCountsOnce() throws InterruptedException {
         // given a limit that the other task's commits keep on a busy machine
         try (StreamsApp app = startCaughtUp("request.timeout.ms", "2000")) {
             Fault silent =
@@ -133,7 +133,7 @@ class CommitReplyLostTest {
     }
 
     @Test
-    void lastCommit_whoseAnswerIsLostWhileTheApplicationCloses_countsOnceInTheNextRun() throws InterruptedException {
+    void lastCommit_whoseResponseIsLostWhileTheApplicationCloses_countsOnceInTheNextRun() throws InterruptedException {
         // given
         StreamsApp app = startCaughtUp();
         Fault lost = log.at(LogCall.COMMIT)
@@ -142,7 +142,7 @@ class CommitReplyLostTest {
                 .holdThenFail(() -> new TimeoutException("no response to the commit"));
         words.write();
         lost.awaitFired(AppHarness.LONG);
-        // when the task is to close, it waits for the answer
+        // when the task is to close, it waits for the response
         assertThat(app.close(Duration.ofMillis(50))).isFalse();
         lost.release();
         // then it closes without one
@@ -155,13 +155,13 @@ class CommitReplyLostTest {
     }
 
     @Test
-    void commitThatTookEffect_whoseAnswerIsAwaitedWhileOthersCommit_countsOnce() throws InterruptedException {
+    void commitThatTookEffect_whoseResponseIsAwaitedWhileOthersCommit_countsOnce() throws InterruptedException {
         try (StreamsApp app = startCaughtUp()) {
             Fault struck = log.at(LogCall.COMMIT)
                     .ofWriter(STRUCK)
                     .afterItTookEffect()
                     .holdThenFail(() -> new TimeoutException("no response to the commit"));
-            // when its answer does not come, the other task commits again and again
+            // when its response does not come, the other task commits again and again
             words.write();
             struck.awaitFired(AppHarness.LONG);
             for (int round = 0; round < 3; round++) {
@@ -181,10 +181,10 @@ class CommitReplyLostTest {
     }
 
     /**
-     * Runs a program whose task is struck in the middle of its work.
+     * Runs an application with a fault in one task's commit.
      *
-     * @param commit says how
-     * @param openings how often its id has to be opened anew: not if the commit can be made again
+     * @param commit sets up the fault
+     * @param openings how often the transactional id must be reopened; zero if the commit can be retried
      */
     private void outputIsExactlyOnce(FaultBuilder commit, int openings) throws InterruptedException {
         // given both tasks have committed before

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A mistake in settings, topics or rights ends in one message that says what to change, and other tasks' work is committed. */
+/**
+ * A mistake in settings, topics or ACLs ends in one message that says what to change, and other tasks' work is
+ * committed.
+ */
 class ConfigMistakeTest {
     @TempDir
     Path directory;
@@ -67,7 +70,7 @@ class ConfigMistakeTest {
     }
 
     @Test
-    void missingRightOnATopic_namesTopicAndRights() {
+    void missingAclOnATopic_namesTopicAndAcls() {
         refuse(LogCall.APPEND, () -> new TopicAuthorizationException("not authorized", Set.of("out")));
 
         assertThat(failureOf(copyingTo("out"), harness.settings()))
@@ -77,7 +80,7 @@ class ConfigMistakeTest {
     }
 
     @Test
-    void missingRightOnTheTransactionalId_namesIt() {
+    void missingAclOnTheTransactionalId_namesIt() {
         refuse(LogCall.OPEN_WRITER, () -> new TransactionalIdAuthorizationException("not authorized"));
 
         assertThat(failureAtTheStart(copyingTo("out"), harness.settings()))
@@ -85,7 +88,7 @@ class ConfigMistakeTest {
     }
 
     @Test
-    void missingRightOnTheGroup_namesIt() {
+    void missingAclOnTheGroup_namesIt() {
         refuse(LogCall.ADD_OFFSETS, () -> GroupAuthorizationException.forGroupId("app"));
 
         assertThat(failureOf(copyingTo("out"), harness.settings()))
@@ -235,7 +238,7 @@ class ConfigMistakeTest {
         return builder.build();
     }
 
-    /** Runs until a record has met the mistake, and returns what is said about it; the other task has committed what it had. */
+    /** Runs until a record hits the mistake, and returns the error. The other task must have committed. */
     private String failureOf(Topology topology, Properties settings) {
         harness.write("other", "x", "1");
         StreamsApp app = new StreamsApp(topology, settings, log);
@@ -247,7 +250,7 @@ class ConfigMistakeTest {
         return failure.getMessage();
     }
 
-    /** Runs until the mistake is met, before any record is read, and returns what is said about it. */
+    /** Runs until the mistake is found, before any record is read, and returns the error. */
     private String failureAtTheStart(Topology topology, Properties settings) {
         StreamsApp app = new StreamsApp(topology, settings, log);
         app.start();

@@ -18,12 +18,7 @@ import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * Words on an input topic and a part of a program that counts them in a store: knows what the output, the changelog and the store
- * hold if every word was counted once.
- *
- * <p>Owner: the test.
- */
+/** A word-counting sub-topology with its input. Knows the expected output, changelog and store contents. */
 final class CountedWords {
     /** Keys that fall into both of two partitions. */
     private static final List<String> WORDS = List.of("apple", "pear", "plum", "fig", "quince", "grape");
@@ -47,7 +42,7 @@ final class CountedWords {
         return input;
     }
 
-    /** Returns the name of the source, for further processors behind it. */
+    /** Returns the name of the source, for adding downstream processors. */
     String source() {
         return input + "-source";
     }
@@ -86,7 +81,7 @@ final class CountedWords {
         WORDS.forEach(word -> written.merge(word, 1L, Long::sum));
     }
 
-    /** Has the program say what its stores hold, as a check asks for; write no more words behind it. */
+    /** Makes the topology report its stores' contents for checking. Write no more words afterwards. */
     void writeDump() {
         write(DUMP);
     }
@@ -107,7 +102,7 @@ final class CountedWords {
         assertThat(last(harness.read(dump(), new LongDeserializer()))).isEqualTo(written);
     }
 
-    /** Returns how often the program is to count. */
+    /** Returns the number of words to be counted. */
     long count() {
         return written.values().stream().mapToLong(Long::longValue).sum();
     }

@@ -71,7 +71,7 @@ final class DeadLettersTest {
         harness.close();
     }
 
-    /** Case C050, FAIL. */
+    /** FAIL. */
     @Test
     void tooLargeOutputThatFails_isOneErrorThatNamesTopicKeySizeLimitAndSetting() {
         writeNumbered(50);
@@ -87,20 +87,20 @@ final class DeadLettersTest {
                 .hasMessageContaining("takes 2097")
                 .hasMessageContaining("max.message.bytes=1048588");
         assertThat(handler.asked).hasSize(1);
-        // what was written when the transaction had been taken back
-        assertThat(failure.deadLetters()).singleElement().satisfies(letter -> {
-            assertThat(letter.topic()).isEqualTo("dlq");
-            assertThat(text(letter.key())).isEqualTo("k50");
-            assertThat(header(letter.headers(), "__streams.errors.topic")).isEqualTo("in");
-            assertThat(header(letter.headers(), "__streams.errors.partition")).isEqualTo("0");
-            assertThat(header(letter.headers(), "__streams.errors.offset")).isEqualTo("50");
-            assertThat(header(letter.headers(), "__streamwright.errors.attempt"))
+        // the output after the abort
+        assertThat(failure.deadLetters()).singleElement().satisfies(deadLetter -> {
+            assertThat(deadLetter.topic()).isEqualTo("dlq");
+            assertThat(text(deadLetter.key())).isEqualTo("k50");
+            assertThat(header(deadLetter.headers(), "__streams.errors.topic")).isEqualTo("in");
+            assertThat(header(deadLetter.headers(), "__streams.errors.partition")).isEqualTo("0");
+            assertThat(header(deadLetter.headers(), "__streams.errors.offset")).isEqualTo("50");
+            assertThat(header(deadLetter.headers(), "__streamwright.errors.attempt"))
                     .isEqualTo("1");
         });
         assertThat(harness.readBytes("dlq")).hasSize(1);
     }
 
-    /** Case C050, RESUME, and RESUME with a dead letter queue; the limit is that of the topic. */
+    /** RESUME, and RESUME with a dead letter queue; the limit is that of the topic. */
     @Test
     void tooLargeOutputThatIsResumed_isLeftOutAndItsSourceIsADeadLetter() throws InterruptedException {
         harness.log().topics().create(new TopicSpec("small", 1, Map.of("max.message.bytes", "1000")));
@@ -115,13 +115,13 @@ final class DeadLettersTest {
 
         assertThat(keys("small")).isEqualTo(numbers(50));
         assertThat(handler.asked).hasSize(1);
-        assertThat(harness.readBytes("dlq")).singleElement().satisfies(letter -> {
-            assertThat(text(letter.key())).isEqualTo("k50");
-            assertThat(text(letter.value())).isEqualTo("bad");
-            assertThat(letter.timestamp()).isEqualTo(50);
-            assertThat(header(letter.headers(), "source")).isEqualTo("50");
-            assertThat(header(letter.headers(), "__streams.errors.message")).contains("max.message.bytes=1000");
-            assertThat(letter.headers().lastHeader("__streamwright.errors.attempt"))
+        assertThat(harness.readBytes("dlq")).singleElement().satisfies(deadLetter -> {
+            assertThat(text(deadLetter.key())).isEqualTo("k50");
+            assertThat(text(deadLetter.value())).isEqualTo("bad");
+            assertThat(deadLetter.timestamp()).isEqualTo(50);
+            assertThat(header(deadLetter.headers(), "source")).isEqualTo("50");
+            assertThat(header(deadLetter.headers(), "__streams.errors.message")).contains("max.message.bytes=1000");
+            assertThat(deadLetter.headers().lastHeader("__streamwright.errors.attempt"))
                     .isNull();
         });
         // and nothing comes back with another run: the offset has passed
@@ -129,7 +129,7 @@ final class DeadLettersTest {
         assertThat(handler.asked).hasSize(1);
     }
 
-    /** Case C060: deserialization, processing and production fail, and the first attempt of each transaction is aborted. */
+    /** Deserialization, processing and production fail, and the first attempt of each transaction is aborted. */
     @Test
     void deadLettersOfAbortedTransactions_areThereOnceEach() throws InterruptedException {
         List<String> values = new ArrayList<>(Collections.nCopies(RECORDS, "ok"));
@@ -161,27 +161,27 @@ final class DeadLettersTest {
 
         assertThat(aborts).containsExactly((long) RECORDS / BATCH);
         assertThat(keys("out")).isEqualTo(numbers(13, 27, 41, 66, 88));
-        List<ConsumerRecord<byte[], byte[]>> letters = harness.readBytes("dlq");
-        assertThat(letters.stream().map(letter -> text(letter.key())))
+        List<ConsumerRecord<byte[], byte[]>> deadLetters = harness.readBytes("dlq");
+        assertThat(deadLetters.stream().map(deadLetter -> text(deadLetter.key())))
                 .containsExactly("k13", "k27", "k41", "k66", "k88");
-        for (ConsumerRecord<byte[], byte[]> letter : letters) {
-            int number = (int) letter.timestamp();
-            assertThat(text(letter.key())).isEqualTo("k" + number);
-            assertThat(text(letter.value())).isEqualTo(values.get(number));
-            assertThat(header(letter.headers(), "source")).isEqualTo(String.valueOf(number));
-            assertThat(header(letter.headers(), "__streams.errors.topic")).isEqualTo("in");
-            assertThat(header(letter.headers(), "__streams.errors.partition")).isEqualTo("0");
-            assertThat(header(letter.headers(), "__streams.errors.offset")).isEqualTo(String.valueOf(number));
-            String exception = header(letter.headers(), "__streams.errors.exception");
-            String message = header(letter.headers(), "__streams.errors.message");
+        for (ConsumerRecord<byte[], byte[]> deadLetter : deadLetters) {
+            int number = (int) deadLetter.timestamp();
+            assertThat(text(deadLetter.key())).isEqualTo("k" + number);
+            assertThat(text(deadLetter.value())).isEqualTo(values.get(number));
+            assertThat(header(deadLetter.headers(), "source")).isEqualTo(String.valueOf(number));
+            assertThat(header(deadLetter.headers(), "__streams.errors.topic")).isEqualTo("in");
+            assertThat(header(deadLetter.headers(), "__streams.errors.partition")).isEqualTo("0");
+            assertThat(header(deadLetter.headers(), "__streams.errors.offset")).isEqualTo(String.valueOf(number));
+            String exception = header(deadLetter.headers(), "__streams.errors.exception");
+            String message = header(deadLetter.headers(), "__streams.errors.message");
             assertThat(exception).endsWith("Exception");
             assertThat(message).isNotEmpty();
-            assertThat(header(letter.headers(), "__streams.errors.stacktrace")).startsWith(exception + ": " + message);
+            assertThat(header(deadLetter.headers(), "__streams.errors.stacktrace")).startsWith(exception + ": " + message);
         }
     }
 
     @Test
-    void onlyUnreadableRecords_areCommittedOnceWithTheirLetters() throws InterruptedException {
+    void onlyUnreadableRecords_areCommittedOnceWithTheirDeadLetters() throws InterruptedException {
         writeAll(List.of("unreadable", "unreadable"));
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream("in", Consumed.with(Serdes.String(), Serdes.serdeFrom(new StringSerializer(), reader())))
@@ -232,9 +232,9 @@ final class DeadLettersTest {
         app.start();
 
         assertThat(AppHarness.awaitFailure(app)).hasMessageContaining("value bad");
-        assertThat(harness.readBytes("dlq")).singleElement().satisfies(letter -> {
-            assertThat(header(letter.headers(), "__streams.errors.offset")).isEqualTo("3");
-            assertThat(header(letter.headers(), "__streamwright.errors.attempt"))
+        assertThat(harness.readBytes("dlq")).singleElement().satisfies(deadLetter -> {
+            assertThat(header(deadLetter.headers(), "__streams.errors.offset")).isEqualTo("3");
+            assertThat(header(deadLetter.headers(), "__streamwright.errors.attempt"))
                     .isEqualTo("1");
         });
     }
@@ -255,7 +255,7 @@ final class DeadLettersTest {
                 .hasMessageContaining("max.message.bytes");
     }
 
-    /** Case C051: a thousand outputs in one transaction, one of them is refused. */
+    /** A thousand outputs in one transaction, one of them is refused. */
     @Test
     void refusalAmongManyOutputs_isReportedOnceWithItsCause() {
         harness.write("in", "k", "many");
@@ -404,7 +404,7 @@ final class DeadLettersTest {
         }
     }
 
-    /** Passes records on, and asks for a commit behind each batch. */
+    /** Forwards records, and requests a commit after each batch. */
     private static final class CommitEachBatch extends ContextualProcessor<String, String, String, String> {
         private final Sabotage sabotage;
 
@@ -423,7 +423,7 @@ final class DeadLettersTest {
         }
     }
 
-    /** Makes the dead letters of the default, and says what the test wants. */
+    /** Returns the default dead letters with the response that the test chooses. */
     private static final class CountingProduction extends DefaultProductionExceptionHandler {
         private final boolean resumes;
         private final List<Exception> asked = Collections.synchronizedList(new ArrayList<>());

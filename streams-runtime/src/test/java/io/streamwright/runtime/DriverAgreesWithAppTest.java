@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a test sees in the driver is what an application does that gets its records in the same order. */
+/** The test driver gives the same results as an application that gets its records in the same order. */
 final class DriverAgreesWithAppTest {
     private static final List<ProducerRecord<String, String>> INPUT = List.of(
             new ProducerRecord<>("left", null, 10L, "k", "a10"),

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs in the DSL write on the engine what they write in Kafka Streams. */
+/** DSL topologies write the same records on the engine as in Kafka Streams. */
 @Tag("slow")
 final class DslOnEngineTest {
     private static final int RECORDS = 200;
@@ -67,35 +67,35 @@ final class DslOnEngineTest {
             "groups below a suppression");
 
     /**
-     * Whether it is a matter of chance in which order records come to an operator, as they come by several topics, one of which is a
-     * repartition topic: {@code DriverDifferentialTest} compares these programs, with records that come one by one.
+     * Whether the order of records is nondeterministic, because an operator reads a repartition topic and another
+     * topic. {@code DriverDifferentialTest} compares these topologies record by record.
      */
     private static boolean isOrderedByChance(String name) {
         return (CogroupTopologies.all().containsKey(name)
                         || StreamJoinTopologies.all().containsKey(name))
-                && theirProgram(name).describe().toString().contains("-repartition");
+                && theirTopology(name).describe().toString().contains("-repartition");
     }
 
-    private static org.apache.kafka.streams.Topology theirProgram(String name) {
+    private static org.apache.kafka.streams.Topology theirTopology(String name) {
         org.apache.kafka.streams.StreamsBuilder builder = new org.apache.kafka.streams.StreamsBuilder();
         KafkaTopologies.all().get(name).accept(builder);
         return builder.build();
     }
 
-    /** Rows and answers about them travel between two tasks: only the tables at the end are the same, and not their times. */
+    /** Subscriptions and responses travel between two tasks, so only the final values are comparable. */
     private static boolean isAskedElsewhere(String name) {
         return name.contains("foreign-key");
     }
 
-    static Stream<String> programs() {
+    static Stream<String> topologies() {
         return Topologies.all().keySet().stream()
                 .filter(name -> !LEFT_OUT.contains(name) && !NOT_IN_TIME.contains(name))
                 .filter(name -> !DIFFER_ON_PURPOSE.contains(name) && !isOrderedByChance(name));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programs")
-    void programWithoutCaching_writesTheRecordsOfKafkaStreams(String name) throws InterruptedException {
+    @MethodSource("topologies")
+    void topologyWithoutCaching_writesTheRecordsOfKafkaStreams(String name) throws InterruptedException {
         // given
         List<ProducerRecord<String, String>> input = input(name);
         Map<String, List<Row>> expected = theirs(name, input);
@@ -143,7 +143,7 @@ final class DslOnEngineTest {
                 "tables below windows",
                 "windowed keys in a second aggregation"
             })
-    void programWithCaching_endsWithTheTablesOfKafkaStreams(String name) throws InterruptedException {
+    void topologyWithCaching_endsWithTheTablesOfKafkaStreams(String name) throws InterruptedException {
         // given
         List<ProducerRecord<String, String>> input = input(name);
         Map<String, List<Row>> expected = theirs(name, input);
@@ -197,12 +197,12 @@ final class DslOnEngineTest {
     }
 
     /** Timestamps rise, so that both libraries take the records of several topics in the same order. */
-    private static List<ProducerRecord<String, String>> input(String program) {
+    private static List<ProducerRecord<String, String>> input(String topology) {
         Random random = new Random(SEED);
         List<ProducerRecord<String, String>> records = new ArrayList<>();
         for (int index = 0; index < RECORDS; index++) {
             String topic = "in" + (1 + random.nextInt(3));
-            if (RECORDS_COME_LATER.contains(program)) {
+            if (RECORDS_COME_LATER.contains(topology)) {
                 topic = index < RECORDS / 2 ? "in" + (2 + random.nextInt(2)) : "in1";
             }
             String key = random.nextInt(12) == 0 ? null : "k" + random.nextInt(4);
@@ -243,7 +243,7 @@ final class DslOnEngineTest {
                     .pipeInput(record.key(), record.value(), Instant.ofEpochMilli(record.timestamp()));
             return true;
         } catch (IllegalArgumentException e) {
-            return false; // the program does not read the topic
+            return false; // the topology does not read the topic
         }
     }
 

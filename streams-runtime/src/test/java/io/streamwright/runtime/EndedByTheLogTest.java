@@ -31,7 +31,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log, or somebody else, ends a task's transaction or takes its identity away: the task begins anew, and every record counts once. */
+/**
+ * When the log or another producer aborts or fences a task's transaction, the task recovers and every record counts
+ * once.
+ */
 @Tag("slow")
 class EndedByTheLogTest {
     private static final String STRUCK = "app-0_0";
@@ -69,7 +72,7 @@ class EndedByTheLogTest {
         ownLog.close();
     }
 
-    /** KAFKA-20785; an answer that has the identity fenced, as brokers give it, is in {@link ErrorTableWalkTest}. */
+    /** KAFKA-20785. {@link ErrorTableWalkTest} covers the fencing error that brokers return. */
     @Test
     void commitThatComesAfterTheTimeoutAbort_isDoneAgain() throws InterruptedException {
         try (StreamsApp app = startCaughtUp()) {
@@ -82,7 +85,7 @@ class EndedByTheLogTest {
             held.release();
             finish(app);
         }
-        // then it is told what has happened, and goes on with the same producer
+        // then it learns of the abort, and continues with the same producer
         assertThat(handler.told()).singleElement().satisfies(context -> {
             assertThat(context.taskId()).hasToString("0_0");
             assertThat(context.category()).isEqualTo(ErrorCategory.ABORTABLE);
@@ -117,7 +120,7 @@ class EndedByTheLogTest {
 
     /** KAFKA-16699. */
     @Test
-    void idleTaskWhoseProducerIdExpired_beginsAnewWithItsNextRecord_andOthersDoNotNotice() throws InterruptedException {
+    void idleTaskWhoseProducerIdExpired_restartsWithItsNextRecord_andOthersDoNotNotice() throws InterruptedException {
         try (StreamsApp app = startCaughtUp()) {
             // given a week without a record, in which the other task has some
             ownLog.pass(ID_EXPIRY.dividedBy(2));
@@ -142,7 +145,7 @@ class EndedByTheLogTest {
         // given somebody opens the id elsewhere, while the batch's first record is processed
         AtomicBoolean fences = new AtomicBoolean();
         TopicPartition input = new TopicPartition(words.input(), 0);
-        try (StreamsApp app = startCaughtUp(program(() -> {
+        try (StreamsApp app = startCaughtUp(fixture(() -> {
             if (fences.compareAndSet(true, false)) {
                 TransactionalWriter thief = harness.log().openWriter(options());
                 thief.begin();
@@ -172,11 +175,11 @@ class EndedByTheLogTest {
 
     /** redpanda 6423 and 5543. */
     @Test
-    void offsetsThatACrashedOwnerHasStaged_areTakenBackByTheNextAtOnce() throws InterruptedException {
+    void offsetsThatACrashedOwnerHasStaged_areRolledBackByTheNextAtOnce() throws InterruptedException {
         // given an application that has died with offsets and output in an open transaction
         words.write();
         beside.write();
-        harness.runToEnd(program(() -> {}));
+        harness.runToEnd(fixture(() -> {}));
         words.write();
         TopicPartition input = new TopicPartition(words.input(), 0);
         TransactionalWriter dead = harness.log().openWriter(options());
@@ -188,7 +191,7 @@ class EndedByTheLogTest {
         }
         membership.close();
         // when
-        StreamsApp app = application(program(() -> {}));
+        StreamsApp app = application(fixture(() -> {}));
         app.start();
         // then no time needs to pass
         try (app) {
@@ -203,7 +206,7 @@ class EndedByTheLogTest {
     }
 
     private StreamsApp startCaughtUp() throws InterruptedException {
-        return startCaughtUp(program(() -> {}));
+        return startCaughtUp(fixture(() -> {}));
     }
 
     private StreamsApp startCaughtUp(Topology topology) throws InterruptedException {
@@ -245,7 +248,10 @@ class EndedByTheLogTest {
         beside.assertExactlyOnce();
     }
 
-    /** Time passes for the log, which aborts the open transaction: what it wrote to the padding is passed by readers. */
+    /**
+     * Advances the log's clock until it aborts the open transaction, so that readers skip its records in the padding
+     * topic.
+     */
     private void passAndAwaitAbort(Duration time) {
         TopicPartition padding = new TopicPartition("padding", 0);
         long before = harness.log().topics().stableOffsets(Set.of(padding)).get(padding);
@@ -261,7 +267,7 @@ class EndedByTheLogTest {
     }
 
     /** Counts, and writes much beside. */
-    private Topology program(Runnable whileProcessing) {
+    private Topology fixture(Runnable whileProcessing) {
         return beside.addTo(words.addTo(new Topology()))
                 .addProcessor("pad", () -> new Pad(whileProcessing), words.source())
                 .addSink("padding", "padding", "pad");

@@ -21,7 +21,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * One exception of the table at one call of the log. Immutable.
+ * One exception of the table at one call of the log.
  *
  * @param exception its class's name
  * @param api the column of the table: the side of the transaction that raises it
@@ -39,8 +39,8 @@ record ErrorTableCase(String exception, TransactionApi api, ErrorCategory catego
             () -> new ApplicationRecoverableException("injected") {});
 
     /**
-     * Has a log throw the exception, once, at the task's next call of this kind. What refuses one record alone strikes
-     * a change of the store, as about an output record the production handler is asked.
+     * Has a log throw the exception, once, at the task's next call of this kind. An error for a single record is
+     * injected into a changelog write, because for an output record the production handler decides.
      *
      * @param transactionalId the task's
      * @param words what the task counts
@@ -68,7 +68,7 @@ record ErrorTableCase(String exception, TransactionApi api, ErrorCategory catego
         return error instanceof RecordTooLargeException || error instanceof UnknownTopicOrPartitionException;
     }
 
-    /** Makes an exception of the class, or of one directly below it if it is abstract. */
+    /** Creates an exception of the class, or of one directly below it if it is abstract. */
     RuntimeException newError() {
         try {
             Class<?> type = Class.forName(exception);

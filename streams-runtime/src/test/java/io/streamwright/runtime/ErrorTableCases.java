@@ -37,7 +37,7 @@ final class ErrorTableCases {
                         row.transaction().stream().flatMap(category -> transactionCases(row))));
     }
 
-    /** Returns the cases that strike an open transaction: from its begin to the answer to its commit. */
+    /** Returns the cases that strike an open transaction: from its begin to the response to its commit. */
     static Stream<ErrorTableCase> whileWriting() {
         return all().filter(one -> one.call() != LogCall.ABORT && !OPENING.contains(one.call()));
     }
@@ -71,7 +71,7 @@ final class ErrorTableCases {
         }
     }
 
-    /** What an exception refuses, and so at which calls of the transaction API it can occur. */
+    /** The operation that an exception rejects, which determines the calls that can throw it. */
     private enum Refusal {
         RECORD(ImmutableSet.of(LogCall.ADD_OFFSETS, LogCall.COMMIT), ImmutableSet.of()),
         OFFSETS(ImmutableSet.of(LogCall.ADD_OFFSETS, LogCall.COMMIT, LogCall.COMMITTED_OFFSETS), ImmutableSet.of()),

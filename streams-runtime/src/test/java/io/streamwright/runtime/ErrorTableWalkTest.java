@@ -28,9 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Walks the table of exceptions (KIP-1050): each, at each call of the log at which it can occur, strikes one of two tasks, on one
- * worker. Shown of each are the category that the handler is told, what the engine does as the log sees it, the output, the store,
- * and that the other task is never interrupted.
+ * Injects each exception of the KIP-1050 table, at each log call that can throw it, into one of two tasks on a worker.
+ * Checks the category, the engine's recovery, the output and the store, and that the other task is not interrupted.
  */
 @Tag("slow")
 class ErrorTableWalkTest {
@@ -142,7 +141,7 @@ class ErrorTableWalkTest {
     void whileOpening(ErrorTableCase one) throws Exception {
         // given a task whose store has to be restored
         writeBoth();
-        harness.runToEnd(program(), FAST);
+        harness.runToEnd(topology(), FAST);
         new StateDirectory(directory.resolve("app"))
                 .delete(); // of both, so that the one is restored while the other is struck
         writeBoth();
@@ -163,7 +162,7 @@ class ErrorTableWalkTest {
             beside.write();
             words.writeDump();
             beside.writeDump();
-            harness.runToEnd(program(), FAST);
+            harness.runToEnd(topology(), FAST);
         } else {
             try (app) {
                 fault.awaitFired(AppHarness.LONG);
@@ -221,7 +220,7 @@ class ErrorTableWalkTest {
         assertThat(context.cause()).isInstanceOf(Class.forName(one.exception()));
     }
 
-    /** The other task took nothing back: each transaction that it began, it asked to commit once, and it was committed. */
+    /** The other task aborted nothing: each of its transactions committed at the first attempt. */
     private void assertNotInterrupted() {
         assertThat(other.aborts()).isZero();
         assertThat(other.commits()).isEqualTo(other.begins());
@@ -234,7 +233,7 @@ class ErrorTableWalkTest {
     }
 
     private StreamsApp application() {
-        StreamsApp app = new StreamsApp(program(), harness.settings(FAST), log);
+        StreamsApp app = new StreamsApp(topology(), harness.settings(FAST), log);
         app.setTransactionErrorHandler(handler);
         app.setUncaughtExceptionHandler(failure -> {
             failures.add(failure);
@@ -248,16 +247,16 @@ class ErrorTableWalkTest {
         return app;
     }
 
-    private Topology program() {
+    private Topology topology() {
         return beside.addTo(words.addTo(new Topology()));
     }
 
     /**
-     * What the engine did about an error, if it went on: as the log saw it, and how often the handler was asked. Immutable.
+     * The engine's recovery from an error.
      *
-     * @param aborts how often the task asked for an abort
-     * @param reopenings how often it opened its id anew
-     * @param errors how many errors its handler was told
+     * @param aborts abort requests of the task
+     * @param reopenings times that it reopened its transactional id
+     * @param errors calls of its handler
      */
     private record Seen(int aborts, int reopenings, int errors) {
 

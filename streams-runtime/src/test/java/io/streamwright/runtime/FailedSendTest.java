@@ -134,12 +134,12 @@ class FailedSendTest {
     }
 
     private StreamsApp application() {
-        StreamsApp app = new StreamsApp(program(), harness.settings("retry.backoff.ms", "1"), log);
+        StreamsApp app = new StreamsApp(topology(), harness.settings("retry.backoff.ms", "1"), log);
         app.setTransactionErrorHandler(handler);
         return app;
     }
 
-    private static Topology program() {
+    private static Topology topology() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("in")
                 .flatMapValues(value -> IntStream.range(0, RECORDS)

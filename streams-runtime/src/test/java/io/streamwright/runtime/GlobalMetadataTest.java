@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an application says about where its global tables are. */
+/** The metadata of global tables. */
 class GlobalMetadataTest {
     @TempDir
     Path directory;
@@ -51,10 +51,10 @@ class GlobalMetadataTest {
             assertThat(app.queryMetadataForKey("kept", "r1", Serdes.String().serializer())
                             .partition())
                     .isEqualTo(-1);
-            QueryResult<?> answer = app.query(StateQueryRequest.inStore("kept").withQuery(KeyQuery.withKey("r1")))
+            QueryResult<?> result = app.query(StateQueryRequest.inStore("kept").withQuery(KeyQuery.withKey("r1")))
                     .getGlobalResult();
-            assertThat(answer.getFailureReason()).isEqualTo(FailureReason.UNKNOWN_QUERY_TYPE);
-            assertThat(answer.getFailureMessage()).contains("kept", "StreamsApp.store");
+            assertThat(result.getFailureReason()).isEqualTo(FailureReason.UNKNOWN_QUERY_TYPE);
+            assertThat(result.getFailureMessage()).contains("kept", "StreamsApp.store");
         }
     }
 }

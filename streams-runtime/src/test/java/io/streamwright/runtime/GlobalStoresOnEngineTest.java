@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Global tables and stores in an application: when they are filled, by whom they are seen, and what stops them. */
+/** The restoration, visibility and failures of global tables and stores in an application. */
 class GlobalStoresOnEngineTest {
     private static final int ROWS = 3_000;
 
@@ -252,7 +252,7 @@ class GlobalStoresOnEngineTest {
     }
 
     @Test
-    void globalTable_answersQueriesWhenItIsComplete() throws InterruptedException {
+    void globalTable_servesQueriesWhenItIsComplete() throws InterruptedException {
         // given
         writeRows(0, 50);
         CountDownLatch restoring = new CountDownLatch(1);
@@ -295,7 +295,7 @@ class GlobalStoresOnEngineTest {
     }
 
     @Test
-    void programOfAGlobalTableAlone_runsAndCloses() throws InterruptedException {
+    void topologyOfAGlobalTableAlone_runsAndCloses() throws InterruptedException {
         StreamsBuilder builder = new StreamsBuilder();
         builder.globalTable("rows", Materialized.as("table"));
         writeRows(0, 10);

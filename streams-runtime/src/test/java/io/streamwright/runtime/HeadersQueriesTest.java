@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stores with headers answer from outside with their headers, or as stores without them. */
+/** Stores with headers can be queried with or without their headers. */
 final class HeadersQueriesTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -132,7 +132,7 @@ final class HeadersQueriesTest {
                     .fetch("a")) {
                 assertThat(found.next().value).isEqualTo("value");
             }
-            // and by a question
+            // and by a query
             ReadOnlyRecord<String, String> record = app.query(StateQueryRequest.inStore("rows")
                             .withQuery(TimestampedKeyWithHeadersQuery.<String, String>withKey("a")))
                     .getOnlyPartitionResult()

@@ -8,10 +8,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
- * Makes temporary directories in memory where the machine has enough of that, else as usual: for tests that open hundreds of stores,
- * whose syncs would take most of the time.
- *
- * <p>Thread-safe: holds nothing.
+ * Makes temporary directories in memory where the machine has enough of that, else as usual: for tests that open
+ * hundreds of stores, whose syncs would take most of the time.
  */
 public final class InMemoryTempDir implements TempDirFactory {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applications on Apache Kafka: word count, whatever is restarted. */
+/** Word count on Apache Kafka stays exact across restarts. */
 @Tag("broker")
 final class KafkaAppTest {
     private static final String COUNTED = "counted";

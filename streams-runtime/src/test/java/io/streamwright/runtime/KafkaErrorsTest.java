@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a broker answers an application that goes on: the category that its handler is told, and that nothing is lost or done twice. */
+/** Recoverable broker errors reach the handler with the right category, and cause no loss or duplicate. */
 @Tag("broker")
 final class KafkaErrorsTest {
     @TempDir
@@ -63,9 +63,9 @@ final class KafkaErrorsTest {
         harness.close();
     }
 
-    /** KIP-98: whoever opens a transactional id ends the producer that had it. */
+    /** KIP-98: opening a transactional id fences its previous producer. */
     @Test
-    void taskWhoseIdIsOpenedBySomebodyElse_opensItAnew() throws Exception {
+    void taskWhoseIdIsOpenedBySomebodyElse_reopensIt() throws Exception {
         run(KafkaBroker.shared(), (app, admin) -> {
             harness.log()
                     .openWriter(new WriterOptions(id + "-0_0", Duration.ofSeconds(10), AppHarness.LONG))
@@ -90,7 +90,7 @@ final class KafkaErrorsTest {
 
     /** KAFKA-16699: after days without a record the coordinator has forgotten the id. */
     @Test
-    void idleTaskWhoseIdHasExpired_opensItAnew() throws Exception {
+    void idleTaskWhoseIdHasExpired_reopensIt() throws Exception {
         try (KafkaBroker forgetful = KafkaBroker.start(Map.of(
                 "transactional.id.expiration.ms",
                 "3000",
@@ -135,7 +135,7 @@ final class KafkaErrorsTest {
         assertThat(harness.read(id + "-out")).containsExactly("2=word@0");
     }
 
-    /** Both are known before the producer sees the record: the transaction goes on without it. */
+    /** Both are known before the producer sees the record: the transaction continues without it. */
     @Test
     void outputThatTheBrokerWouldNotTake_isTheProductionHandlersAffair() throws Exception {
         open(KafkaBroker.shared());
@@ -286,7 +286,7 @@ final class KafkaErrorsTest {
         return builder.build();
     }
 
-    /** Drops what cannot be written. Immutable. */
+    /** Drops what cannot be written. */
     public static final class LeavingOut implements ProductionExceptionHandler {
         @Override
         public Response handleError(
@@ -295,7 +295,7 @@ final class KafkaErrorsTest {
         }
     }
 
-    /** What happens while the application runs. */
+    /** An action while the application runs. */
     private interface Scene {
         void play(StreamsApp app, Admin admin) throws InterruptedException, ExecutionException;
     }

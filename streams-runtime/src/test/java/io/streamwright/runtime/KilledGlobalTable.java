@@ -17,7 +17,7 @@ import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** A process that runs an application with a global table, and writes to its topic until it is killed. Immutable: it holds nothing. */
+/** A process that runs an application with a global table, and writes to its topic until it is killed. */
 final class KilledGlobalTable {
     /** Printed when the table is complete, then with each batch that is committed. */
     static final String READY = "ready";

@@ -22,10 +22,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that is killed keeps what its global table has on the disk, and reads the rest of the topic again, no more and no less. */
+/** After a kill, a global table keeps its state on disk and reads exactly the rest of its topic. */
 @Tag("process")
 final class KilledGlobalTableTest {
-    /** More than what may be in memory only. */
+    /** Enough to force a write to disk. */
     private static final int ROWS = 45_000;
 
     @TempDir
@@ -79,7 +79,7 @@ final class KilledGlobalTableTest {
         public void onRestoreEnd(TopicPartition partition, String store, long totalRestored) {}
     }
 
-    /** What the topic says: the table, and of how many records it is made. */
+    /** The table that the topic holds, with its record count. */
     private record Topic(Map<String, String> table, long records) {}
 
     private static Topic read(LogClient log) {

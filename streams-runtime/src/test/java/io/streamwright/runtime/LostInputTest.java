@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Case C073: the committed offset is not on the log any more. */
+/** The committed offset is not on the log any more. */
 class LostInputTest {
     @TempDir
     Path directory;
@@ -51,14 +51,14 @@ class LostInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "consumer.", "main.consumer."})
-    void withAPolicy_theTaskGoesOnBehindTheGap(String prefix) throws InterruptedException {
+    void withAPolicy_theTaskContinuesBehindTheGap(String prefix) throws InterruptedException {
         harness.runToEnd(copy(), prefix + "auto.offset.reset", "earliest");
 
         assertThat(harness.read("out")).containsExactly("a=1@0", "d=4@2");
     }
 
     @Test
-    void policyNone_isNoPolicyToGoOnWith() {
+    void policyNone_isNoPolicyToContinueWith() {
         StreamsApp app = new StreamsApp(copy(), harness.settings("consumer.auto.offset.reset", "none"));
         app.start();
 

@@ -24,18 +24,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * An application on the test's thread with a manual clock, whose commits stay in flight until the test sends them to
  * the log. A fault armed in the meantime therefore hits a commit that is known to be overlapped.
- *
- * <p>Owner: the test.
  */
 final class ManualCommitApp implements AutoCloseable, Clock {
-    private static final int MAX_ROUNDS = 100_000;
+    private static final int MAX_ITERATIONS = 100_000;
 
     private final Deque<Runnable> commits = new ArrayDeque<>();
     private final SteppedApp app;
 
     private long nowMs;
 
-    /** Starts the application, without running a round. */
+    /** Starts the application, without running the worker. */
     ManualCommitApp(Topology topology, Properties settings, LogClient log) {
         LogClient delaying = Reflection.newProxy(LogClient.class, (proxy, method, arguments) -> {
             Object result = invoke(log, method, arguments);
@@ -78,7 +76,7 @@ final class ManualCommitApp implements AutoCloseable, Clock {
         });
     }
 
-    /** Waits for the log's thread, so that a response never arrives in the middle of a round. */
+    /** Waits for the log's thread, so that a response never arrives in the middle of an iteration. */
     private static <T> void relay(CompletableFuture<T> from, CompletableFuture<T> to) {
         try {
             to.complete(from.join());
@@ -119,8 +117,8 @@ final class ManualCommitApp implements AutoCloseable, Clock {
 
     /** Runs until the worker would wait. */
     void run() {
-        for (int round = 0; app.step(); round++) {
-            assertThat(round).isLessThan(MAX_ROUNDS);
+        for (int iteration = 0; app.step(); iteration++) {
+            assertThat(iteration).isLessThan(MAX_ITERATIONS);
         }
     }
 
@@ -132,7 +130,7 @@ final class ManualCommitApp implements AutoCloseable, Clock {
         assertThat(commits).isNotEmpty();
     }
 
-    /** Sends the commits in flight to the log. The worker sees the responses in its next round. */
+    /** Sends the commits in flight to the log. The worker sees the responses in its next iteration. */
     void sendCommits() {
         while (!commits.isEmpty()) {
             commits.remove().run();
@@ -141,7 +139,7 @@ final class ManualCommitApp implements AutoCloseable, Clock {
 
     /** Runs, with commits and backoffs, until every task has committed all its input, failed or closed. */
     void finish() {
-        for (int round = 0; round < MAX_ROUNDS; round++) {
+        for (int iteration = 0; iteration < MAX_ITERATIONS; iteration++) {
             sendCommits();
             run();
             if (app.tasks().stream()

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application says who has what, and how far it is. */
+/** An application reports the locations and lags of its tasks and stores. */
 final class MetadataTest {
     private static final String COUNTS = "counts";
     private static final List<String> WORDS = List.of("apple", "pear", "plum", "fig", "quince", "grape");
@@ -179,7 +179,7 @@ final class MetadataTest {
     }
 
     @Test
-    void storesAtWork_areAtTheEndOfTheirChangelogs() throws Exception {
+    void activeStores_areAtTheEndOfTheirChangelogs() throws Exception {
         try (StreamsApp app = app()) {
             assertThat(app.allLocalStorePartitionLags()).isEmpty();
             started(app);

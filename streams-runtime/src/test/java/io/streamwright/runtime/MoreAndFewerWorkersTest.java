@@ -188,18 +188,18 @@ final class MoreAndFewerWorkersTest {
                         WORDS.stream().map(word -> word + "=" + (rounds + 1)).toList());
     }
 
-    /** Counts never go back, and a store that moves says so. Returns how many answers there were. */
+    /** Checks that counts never decrease and that a migrating store says so. Returns the number of results. */
     private static long readUntil(AtomicBoolean done, StreamsApp app) {
         ReadOnlyKeyValueStore<String, Long> counts = counts(app);
-        long answers = 0;
+        long results = 0;
         long last = 0;
-        while (!done.get() || (answers == 0 && app.state().isRunningOrRebalancing())) {
+        while (!done.get() || (results == 0 && app.state().isRunningOrRebalancing())) {
             try {
                 Long count = counts.get("apple");
                 if (count != null) {
                     assertThat(count).isGreaterThanOrEqualTo(last);
                     last = count;
-                    answers++;
+                    results++;
                 } else {
                     assertThat(last).isZero();
                 }
@@ -207,7 +207,7 @@ final class MoreAndFewerWorkersTest {
                 assertThat(e).hasMessageContaining(COUNTS);
             }
         }
-        return answers;
+        return results;
     }
 
     @Test
@@ -239,7 +239,7 @@ final class MoreAndFewerWorkersTest {
     }
 
     @Test
-    void removalThatTakesTooLong_goesOnBehindItsTimeout() throws Exception {
+    void removalThatTakesTooLong_continuesBehindItsTimeout() throws Exception {
         try (StreamsApp app = app(true)) {
             app.start();
             app.addStreamThread();
@@ -276,17 +276,17 @@ final class MoreAndFewerWorkersTest {
         }
     }
 
-    /** Whoever closes the application reads the workers while one of them leaves: none may be missed. */
+    /** Closing the application must miss no worker, even while one is being removed. */
     @Test
     void applicationThatIsClosedWhileAWorkerLeaves_endsAllOfThem() throws Exception {
-        Topology program = counting(false);
+        Topology topology = counting(false);
         for (int round = 0; round < 60; round++) {
             String place = "memory:leaving-" + round;
             try (LogClient log = Logs.open(place, Map.of())) {
                 log.topics().create(new TopicSpec("in", 3, Map.of()));
                 Properties settings = harness.settings();
                 settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, place);
-                StreamsApp app = new StreamsApp(program, settings);
+                StreamsApp app = new StreamsApp(topology, settings);
                 app.start();
                 app.addStreamThread();
                 app.addStreamThread();

@@ -21,7 +21,7 @@ final class OwnLog implements LogProvider, AutoCloseable {
     private final EmbeddedLog log =
             EmbeddedLog.start(new MemoryLogStorage("own-log"), EmbeddedLogSettings.DEFAULT, new ClockAhead());
 
-    /** Time passes for the log; what has fallen due is done before it handles any request that is made later. */
+    /** Advances the log's clock. Due work runs before any later request. */
     void pass(Duration time) {
         aheadMs.addAndGet(time.toMillis());
     }

@@ -43,7 +43,7 @@ class PunctuationOnEngineTest {
         harness.close();
     }
 
-    /** Case C048: with no input, what a punctuation writes is committed all the same, output and store together. */
+    /** With no input, what a punctuation writes is committed all the same, output and store together. */
     @Test
     void punctuationWithoutInput_isCommittedWithItsStore() {
         try (StreamsApp app = new StreamsApp(ticking(new AtomicInteger(), true), harness.settings())) {
@@ -59,7 +59,7 @@ class PunctuationOnEngineTest {
                 .satisfies(last -> assertThat(last).startsWith("tick=" + output.size() + "@"));
     }
 
-    /** Case C043: punctuations that write nothing leave nothing on the log, however often they run. */
+    /** Punctuations that write nothing leave nothing on the log, however often they run. */
     @Test
     void punctuationThatWritesNothing_leavesNoTraceOnTheLog() throws InterruptedException {
         harness.write("in", "a", "1");

@@ -43,10 +43,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whatever is taken back, whenever: a query sees what some commit has left, whole, and time does not run backwards.
+ * Despite aborts, a query sees the complete state of one commit, and never an older one than before.
  *
- * <p>Each record sets all keys of a store to a mark that no other attempt at a record has, and sends the mark to a topic. So a query must
- * find one mark under all keys, and one that is on the topic in the end.
+ * <p>Each record sets all keys of a store to a mark that no other attempt at a record has, and sends the mark to a
+ * topic. So a query must find one mark under all keys, and one that is on the topic in the end.
  */
 final class QueriesSeeCommitsOnlyTest {
     private static final String STORE = "marks";
@@ -89,7 +89,7 @@ final class QueriesSeeCommitsOnlyTest {
             harness.createTopic("in", 1);
             harness.createTopic("out", 1);
             faultsBy(random);
-            List<Seen> seen = run(harness, program(persistent, random));
+            List<Seen> seen = run(harness, topology(persistent, random));
             Set<String> committed = harness.read("out").stream()
                     .map(entry -> entry.substring(entry.indexOf('=') + 1, entry.indexOf('@')))
                     .collect(Collectors.toSet());
@@ -101,10 +101,10 @@ final class QueriesSeeCommitsOnlyTest {
         }
     }
 
-    /** Runs the program while others look into the store, and returns what they saw. */
-    private List<Seen> run(AppHarness harness, Topology program) throws Exception {
+    /** Runs the topology while other threads query the store, and returns their results. */
+    private List<Seen> run(AppHarness harness, Topology topology) throws Exception {
         List<Seen> seen = new ArrayList<>();
-        try (StreamsApp app = new StreamsApp(program, harness.settings("retry.backoff.ms", "1"), faults)) {
+        try (StreamsApp app = new StreamsApp(topology, harness.settings("retry.backoff.ms", "1"), faults)) {
             app.setUncaughtExceptionHandler(failure -> StreamThreadExceptionResponse.REPLACE_THREAD);
             app.start();
             AtomicBoolean done = new AtomicBoolean();
@@ -125,7 +125,7 @@ final class QueriesSeeCommitsOnlyTest {
         return seen;
     }
 
-    /** Some commits are refused, of others the answer is lost. */
+    /** Some commits are refused, and others lose their response. */
     private void faultsBy(Random random) {
         for (int fault = 0; fault < 8; fault++) {
             FaultBuilder commit = faults.at(LogCall.COMMIT).ofWriter("app-0_0").skip(random.nextInt(RECORDS));
@@ -137,7 +137,7 @@ final class QueriesSeeCommitsOnlyTest {
         }
     }
 
-    private static Topology program(boolean persistent, Random random) {
+    private static Topology topology(boolean persistent, Random random) {
         AtomicInteger attempts = new AtomicInteger();
         Set<Integer> failing = new HashSet<>();
         for (int failure = 0; failure < 5; failure++) {
@@ -195,7 +195,7 @@ final class QueriesSeeCommitsOnlyTest {
         return seen;
     }
 
-    /** What a reader saw. Owner: the reader, then the test. */
+    /** A reader's results. Owned by the reader until it ends. */
     private record Seen(Set<String> marks) {}
 
     /** Marks all keys; fails at some records, half-way through, once each. */

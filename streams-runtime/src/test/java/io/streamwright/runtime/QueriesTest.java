@@ -49,7 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What stores hold can be asked from outside, and a question that cannot be answered says why. */
+/** Interactive queries return the stores' contents, or fail with the reason. */
 final class QueriesTest {
     private static final String COUNTS = "counts";
     private static final String WINDOWS = "windows";
@@ -107,7 +107,7 @@ final class QueriesTest {
         assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
     }
 
-    // ---- answers
+    // ---- results
 
     @ParameterizedTest
     @CsvSource({"memory,true", "memory,false", "embedded,true", "embedded,false"})
@@ -202,7 +202,7 @@ final class QueriesTest {
     }
 
     @Test
-    void pausedApplication_answers() throws Exception {
+    void pausedApplication_servesQueries() throws Exception {
         harness.write("in", "apple", "x");
         try (StreamsApp app = app()) {
             app.start();
@@ -275,12 +275,12 @@ final class QueriesTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void whileStoresAreRestored_itIsSaidHowMuchIsMissing(boolean persistent) throws Exception {
-        Topology program = counting(persistent);
+        Topology topology = counting(persistent);
         harness.write("in", "apple", "x", "pear", "x", "plum", "x", "fig", "x", "apple", "x");
-        harness.runToEnd(program);
-        new StreamsApp(program, harness.settings(), faults).cleanUp();
+        harness.runToEnd(topology);
+        new StreamsApp(topology, harness.settings(), faults).cleanUp();
         Fault restoring = faults.at(LogCall.RESTORE).always().hold();
-        StreamsApp app = new StreamsApp(program, harness.settings(), faults);
+        StreamsApp app = new StreamsApp(topology, harness.settings(), faults);
         try {
             app.start();
             restoring.awaitFired(AppHarness.LONG);
@@ -360,7 +360,7 @@ final class QueriesTest {
         assertThatThrownBy(() -> counts(app)).isInstanceOf(StreamsStoppedException.class);
         assertThatThrownBy(forgotten::hasNext).isInstanceOf(StateStoreMigratedException.class);
         forgotten.close();
-        // what the iterator held was given back: another application can have the directory
+        // the iterator's resources were released, so another application can use the directory
         harness.runToEnd(counting(persistent));
     }
 

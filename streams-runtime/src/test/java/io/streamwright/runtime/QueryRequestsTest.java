@@ -50,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each partition answers a request for itself, or says why it does not. */
+/** Each partition returns its own result or failure reason. */
 final class QueryRequestsTest {
     private static final String COUNTS = "counts";
     private static final String WINDOWS = "windows";
@@ -107,7 +107,7 @@ final class QueryRequestsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void questions_areAnsweredByThePartitions(boolean persistent) throws Exception {
+    void queries_areServedByThePartitions(boolean persistent) throws Exception {
         try (StreamsApp app = started(new StreamsApp(counting(persistent), harness.settings(), faults))) {
             assertThat(only(app, COUNTS, KeyQuery.<String, Long>withKey("apple")))
                     .isEqualTo(2);
@@ -156,20 +156,20 @@ final class QueryRequestsTest {
 
     @ParameterizedTest
     @EnumSource(IsolationLevel.class)
-    void bothIsolationLevels_areAnswered(IsolationLevel level) throws Exception {
+    void bothIsolationLevels_areServed(IsolationLevel level) throws Exception {
         try (StreamsApp app = started(app())) {
             StateQueryRequest<Long> request = StateQueryRequest.inStore(COUNTS)
                     .withQuery(KeyQuery.<String, Long>withKey("apple"))
                     .withIsolationLevel(level)
                     .enableExecutionInfo();
-            QueryResult<Long> answer = app.query(request).getOnlyPartitionResult();
-            assertThat(answer.getResult()).isEqualTo(2);
-            assertThat(answer.getExecutionInfo()).singleElement().asString().contains(COUNTS, "KeyQuery");
+            QueryResult<Long> outcome = app.query(request).getOnlyPartitionResult();
+            assertThat(outcome.getResult()).isEqualTo(2);
+            assertThat(outcome.getExecutionInfo()).singleElement().asString().contains(COUNTS, "KeyQuery");
         }
     }
 
     @Test
-    void position_isThatOfTheInput_andBoundsLaterQuestions() throws Exception {
+    void position_isThatOfTheInput_andBoundsLaterQueries() throws Exception {
         try (StreamsApp app = started(app())) {
             StateQueryRequest<Long> request =
                     StateQueryRequest.inStore(COUNTS).withQuery(KeyQuery.<String, Long>withKey("apple"));
@@ -216,7 +216,7 @@ final class QueryRequestsTest {
     }
 
     @Test
-    void wrongQuestions_areRefusedByThePartitions() throws Exception {
+    void wrongQueries_areRefusedByThePartitions() throws Exception {
         try (StreamsApp app = started(app())) {
             assertThat(app.query(StateQueryRequest.inStore(WINDOWS).withQuery(KeyQuery.withKey("apple")))
                             .getPartitionResults()
@@ -232,7 +232,7 @@ final class QueryRequestsTest {
     }
 
     @Test
-    void whileStoresAreRestored_noPartitionAnswers() throws Exception {
+    void whileStoresAreRestored_noPartitionHasAResult() throws Exception {
         harness.runToEnd(counting(true));
         new StreamsApp(counting(true), harness.settings(), faults).cleanUp();
         Fault restoring = faults.at(LogCall.RESTORE).always().hold();

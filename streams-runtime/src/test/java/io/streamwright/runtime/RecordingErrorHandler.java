@@ -7,11 +7,7 @@ import io.streamwright.errors.TransactionErrorResponse;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * The handler that holds unless another is set, which keeps what it was told.
- *
- * <p>Thread-safe: a list that is copied when it changes.
- */
+/** The default handler, recording its calls. Thread-safe. */
 final class RecordingErrorHandler implements TransactionErrorHandler {
     private final TransactionErrorHandler handler = new CategoryTransactionErrorHandler();
     private final List<TransactionErrorContext> told = new CopyOnWriteArrayList<>();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is wrong with one output is its handler's business, and leaves the others alone. */
+/** A rejected output record goes to its handler and does not affect other records. */
 final class RefusedOutputTest {
     @TempDir
     private Path directory;
@@ -256,7 +256,7 @@ final class RefusedOutputTest {
         void run(LogClient log);
     }
 
-    /** Leaves out what is refused, or tries again once it has done something about it. */
+    /** Drops a rejected record, or retries after removing the cause. */
     private final class Production implements ProductionExceptionHandler {
         private final List<Asked> asked = Collections.synchronizedList(new ArrayList<>());
         private FirstTime onFirst;

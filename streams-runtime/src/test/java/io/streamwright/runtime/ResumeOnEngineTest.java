@@ -43,11 +43,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What remains of a record whose handler says resume, and what the handler is told, is the same as in Kafka Streams. */
+/** A resuming handler gets the same context, and leaves the same effects, as in Kafka Streams. */
 final class ResumeOnEngineTest {
     private static final List<String> INPUT = List.of("ok", "boom", "ok2", "boom", "ok3", "ok4");
 
-    /** What handlers were told, in both libraries; they are made from their class names. */
+    /** The handlers' calls in both libraries. Static, because handlers are instantiated by class name. */
     private static final List<String> TOLD = Collections.synchronizedList(new ArrayList<>());
 
     @TempDir
@@ -58,12 +58,12 @@ final class ResumeOnEngineTest {
         TOLD.clear();
     }
 
-    static Stream<String> programs() {
+    static Stream<String> topologies() {
         return ours().keySet().stream();
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programs")
+    @MethodSource("topologies")
     void resume_leavesWhatKafkaStreamsLeaves(String name) throws InterruptedException {
         // given
         Map<String, List<String>> expected = runTheirs(theirs().get(name));
@@ -78,14 +78,14 @@ final class ResumeOnEngineTest {
     }
 
     private static Map<String, Consumer<StreamsBuilder>> ours() {
-        Map<String, Consumer<StreamsBuilder>> programs = new LinkedHashMap<>();
-        programs.put("one of three branches fails", builder -> {
+        Map<String, Consumer<StreamsBuilder>> topologies = new LinkedHashMap<>();
+        topologies.put("one of three branches fails", builder -> {
             KStream<String, String> stream = builder.stream("in");
             stream.to("out1");
             stream.mapValues(ResumeOnEngineTest::explode).to("out2");
             stream.to("out3");
         });
-        programs.put(
+        topologies.put(
                 "fails below a count",
                 builder -> builder.<String, String>stream("in")
                         .groupByKey()
@@ -93,51 +93,51 @@ final class ResumeOnEngineTest {
                         .toStream()
                         .mapValues(ResumeOnEngineTest::explodeAtTwo)
                         .to("out1"));
-        programs.put(
+        topologies.put(
                 "aggregator fails",
                 builder -> builder.<String, String>stream("in")
                         .groupByKey()
                         .aggregate(() -> "", (key, value, text) -> text + explode(value))
                         .toStream()
                         .to("out1"));
-        programs.put("fails in the middle of what one record is split into", builder -> {
+        topologies.put("fails in the middle of what one record is split into", builder -> {
             KStream<String, String> stream = builder.<String, String>stream("in")
                     .flatMapValues(value -> List.of("1" + value, value, "2" + value));
             stream.mapValues(ResumeOnEngineTest::explode).to("out1");
             stream.to("out2");
         });
-        programs.put(
+        topologies.put(
                 "punctuator fails after it forwarded",
                 builder -> builder.<String, String>stream("in")
                         .process(Ticking::new)
                         .to("out1"));
-        programs.put(
+        topologies.put(
                 "fails below a punctuator",
                 builder -> builder.<String, String>stream("in")
                         .process(TickingBoom::new)
                         .mapValues(ResumeOnEngineTest::explode)
                         .to("out1"));
-        programs.put(
+        topologies.put(
                 "cannot be deserialized",
                 builder -> builder.stream("in", Consumed.with(Serdes.String(), exploding()))
                         .to("out1"));
-        programs.put("cannot be serialized", builder -> {
+        topologies.put("cannot be serialized", builder -> {
             KStream<String, String> stream = builder.stream("in");
             stream.peek((key, value) -> {}).to("out1", Produced.with(Serdes.String(), exploding()));
             stream.to("out2");
         });
-        return programs;
+        return topologies;
     }
 
     private static Map<String, Consumer<org.apache.kafka.streams.StreamsBuilder>> theirs() {
-        Map<String, Consumer<org.apache.kafka.streams.StreamsBuilder>> programs = new LinkedHashMap<>();
-        programs.put("one of three branches fails", builder -> {
+        Map<String, Consumer<org.apache.kafka.streams.StreamsBuilder>> topologies = new LinkedHashMap<>();
+        topologies.put("one of three branches fails", builder -> {
             org.apache.kafka.streams.kstream.KStream<String, String> stream = builder.stream("in");
             stream.to("out1");
             stream.mapValues(ResumeOnEngineTest::explode).to("out2");
             stream.to("out3");
         });
-        programs.put(
+        topologies.put(
                 "fails below a count",
                 builder -> builder.<String, String>stream("in")
                         .groupByKey()
@@ -145,48 +145,48 @@ final class ResumeOnEngineTest {
                         .toStream()
                         .mapValues(ResumeOnEngineTest::explodeAtTwo)
                         .to("out1"));
-        programs.put(
+        topologies.put(
                 "aggregator fails",
                 builder -> builder.<String, String>stream("in")
                         .groupByKey()
                         .aggregate(() -> "", (key, value, text) -> text + explode(value))
                         .toStream()
                         .to("out1"));
-        programs.put("fails in the middle of what one record is split into", builder -> {
+        topologies.put("fails in the middle of what one record is split into", builder -> {
             org.apache.kafka.streams.kstream.KStream<String, String> stream = builder.<String, String>stream("in")
                     .flatMapValues(value -> List.of("1" + value, value, "2" + value));
             stream.mapValues(ResumeOnEngineTest::explode).to("out1");
             stream.to("out2");
         });
-        programs.put(
+        topologies.put(
                 "punctuator fails after it forwarded",
                 builder -> builder.<String, String>stream("in")
                         .process(TheirTicking::new)
                         .to("out1"));
-        programs.put(
+        topologies.put(
                 "fails below a punctuator",
                 builder -> builder.<String, String>stream("in")
                         .process(TheirTickingBoom::new)
                         .mapValues(ResumeOnEngineTest::explode)
                         .to("out1"));
-        programs.put(
+        topologies.put(
                 "cannot be deserialized",
                 builder -> builder.stream(
                                 "in", org.apache.kafka.streams.kstream.Consumed.with(Serdes.String(), exploding()))
                         .to("out1"));
-        programs.put("cannot be serialized", builder -> {
+        topologies.put("cannot be serialized", builder -> {
             org.apache.kafka.streams.kstream.KStream<String, String> stream = builder.stream("in");
             stream.peek((key, value) -> {})
                     .to("out1", org.apache.kafka.streams.kstream.Produced.with(Serdes.String(), exploding()));
             stream.to("out2");
         });
-        return programs;
+        return topologies;
     }
 
-    private Map<String, List<String>> runOurs(Consumer<StreamsBuilder> program, Map<String, List<String>> expected)
+    private Map<String, List<String>> runOurs(Consumer<StreamsBuilder> topology, Map<String, List<String>> expected)
             throws InterruptedException {
         StreamsBuilder builder = new StreamsBuilder();
-        program.accept(builder);
+        topology.accept(builder);
         Map<String, List<String>> written = new TreeMap<>();
         try (AppHarness harness = new AppHarness(directory.resolve("ours"))) {
             harness.createTopic("in", 1);
@@ -213,7 +213,7 @@ final class ResumeOnEngineTest {
         return written;
     }
 
-    private Map<String, List<String>> runTheirs(Consumer<org.apache.kafka.streams.StreamsBuilder> program) {
+    private Map<String, List<String>> runTheirs(Consumer<org.apache.kafka.streams.StreamsBuilder> topology) {
         Properties settings = new Properties();
         settings.put("application.id", "app");
         settings.put("bootstrap.servers", "unused:1");
@@ -225,7 +225,7 @@ final class ResumeOnEngineTest {
         settings.put("processing.exception.handler", TheirUnprocessed.class.getName());
         settings.put("production.exception.handler", TheirUnsent.class.getName());
         org.apache.kafka.streams.StreamsBuilder builder = new org.apache.kafka.streams.StreamsBuilder();
-        program.accept(builder);
+        topology.accept(builder);
         Map<String, List<String>> written = new TreeMap<>();
         try (TopologyTestDriver driver = new TopologyTestDriver(builder.build(), settings)) {
             var input = driver.createInputTopic("in", new StringSerializer(), new StringSerializer());
@@ -306,7 +306,7 @@ final class ResumeOnEngineTest {
         public void process(Record<String, String> record) {}
     }
 
-    /** Forwards what explodes below it at the second tick, and goes on. */
+    /** At the second tick, forwards a record that fails downstream, and continues. */
     private static final class TickingBoom extends ContextualProcessor<String, String, String, String> {
         private int ticks;
 

@@ -86,7 +86,7 @@ try (app) {
 @Override public void onRestoreEnd(TopicPartition partition, String store, long restored) {}
 }
 
-/** A processor that does as the records tell it, and notes what it sees. */
+/** A processor that executes each record as a command and records the store's contents. */
     private static final class Probe {
         private final AtomicInteger failures = new AtomicInteger();
         private volatile Map<String, Long> foundAfterRewind = Map.of();

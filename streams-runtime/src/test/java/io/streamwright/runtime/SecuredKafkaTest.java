@@ -52,7 +52,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application that logs in by TLS and a password, and may do what the guide lists; or makes one mistake about that. */
+/** An application with TLS, a password and the documented ACLs, and each mistake in that setup. */
 @Tag("broker")
 final class SecuredKafkaTest {
     private static final String ID = "word-count";
@@ -67,7 +67,7 @@ final class SecuredKafkaTest {
     @TempDir
     private Path directory;
 
-    private final List<AclBinding> rights = DocumentedAcls.all();
+    private final List<AclBinding> bindings = DocumentedAcls.all();
     private AppHarness harness;
     private int written;
 
@@ -95,9 +95,9 @@ final class SecuredKafkaTest {
     }
 
     @Test
-    void eachDocumentedRight_isNamedWhenItIsMissing_andTogetherTheyAreEnough() throws InterruptedException {
-        assertThat(rights).hasSize(7);
-        List<AclBinding> createFirst = new ArrayList<>(rights); // while there is something to create
+    void eachDocumentedAcl_isNamedWhenItIsMissing_andTogetherTheyAreEnough() throws InterruptedException {
+        assertThat(bindings).hasSize(7);
+        List<AclBinding> createFirst = new ArrayList<>(bindings); // while there is something to create
         createFirst.sort((a, b) -> Boolean.compare(isCreate(b), isCreate(a)));
         for (AclBinding missing : createFirst) {
             broker.allowOnly(without(missing));
@@ -114,14 +114,14 @@ final class SecuredKafkaTest {
                     .containsPattern(" on (topic|group|transactional id) "
                             + missing.pattern().name());
         }
-        broker.allowOnly(rights.stream().filter(right -> !isCreate(right)).toList()); // all is created by now
+        broker.allowOnly(bindings.stream().filter(right -> !isCreate(right)).toList()); // all is created by now
         runToEnd(app());
         assertExact();
     }
 
     @Test
     void applicationWithoutInternalTopics_needsNoRightToThem() throws InterruptedException {
-        broker.allowOnly(rights.stream()
+        broker.allowOnly(bindings.stream()
                 .filter(right -> right.pattern().resourceType() != ResourceType.TOPIC
                         || right.pattern().patternType() == PatternType.LITERAL)
                 .toList());
@@ -136,7 +136,7 @@ final class SecuredKafkaTest {
 
     @Test
     void internalTopicsCreatedByHand_runWithoutADeploymentRecordUntilItsTopicExists() throws InterruptedException {
-        broker.allowOnly(rights.stream().filter(right -> !isCreate(right)).toList());
+        broker.allowOnly(bindings.stream().filter(right -> !isCreate(right)).toList());
         harness.createTopic(ID + "-grouped-repartition", 1);
         harness.createTopic(ID + "-counted-changelog", 1);
         write();
@@ -155,7 +155,7 @@ final class SecuredKafkaTest {
     @Test
     void invalidOutputForATopicWithUnreadableSettings_isIdentifiedByTheBrokerAndDropped() throws InterruptedException {
         harness.log().topics().create(new TopicSpec("compacted", 3, Map.of("cleanup.policy", "compact")));
-        List<AclBinding> acls = new ArrayList<>(rights);
+        List<AclBinding> acls = new ArrayList<>(bindings);
         acls.add(SecuredBroker.right(ResourceType.TOPIC, "compacted", PatternType.LITERAL, AclOperation.WRITE));
         broker.allowOnly(acls);
         harness.write(IN, "1", "a b", "2", "c - d", "3", "e", "4", "- f");
@@ -174,11 +174,11 @@ final class SecuredKafkaTest {
     }
 
     @Test
-    void reset_needsTwoRightsMore() throws InterruptedException {
-        broker.allowOnly(rights);
+    void reset_needsTwoMoreAcls() throws InterruptedException {
+        broker.allowOnly(bindings);
         write();
         runToEnd(app());
-        List<AclBinding> ofReset = new ArrayList<>(rights);
+        List<AclBinding> ofReset = new ArrayList<>(bindings);
         ofReset.add(SecuredBroker.right(ResourceType.TOPIC, ID + "-", PatternType.PREFIXED, AclOperation.DELETE));
         ofReset.add(SecuredBroker.right(ResourceType.GROUP, ID, PatternType.PREFIXED, AclOperation.DESCRIBE));
         broker.allowOnly(ofReset);
@@ -203,7 +203,7 @@ final class SecuredKafkaTest {
     }
 
     private List<AclBinding> without(AclBinding missing) {
-        return rights.stream().filter(right -> !right.equals(missing)).toList();
+        return bindings.stream().filter(right -> !right.equals(missing)).toList();
     }
 
     /** Runs the application until it has ended by itself. */
@@ -224,14 +224,14 @@ final class SecuredKafkaTest {
 
     @Test
     void membershipThatIsRefused_endsAnIdleApplication() {
-        broker.allowOnly(rights);
+        broker.allowOnly(bindings);
         Properties settings = settings();
-        settings.put("main.consumer.session.timeout.ms", "2000"); // so long a member goes on by itself
+        settings.put("main.consumer.session.timeout.ms", "2000"); // how long a member retries by itself
         try (StreamsApp app = new StreamsApp(wordCount(), settings)) {
             app.start();
             await().atMost(AppHarness.LONG).until(() -> app.state() == State.RUNNING);
 
-            broker.allowOnly(rights.stream()
+            broker.allowOnly(bindings.stream()
                     .filter(right -> right.pattern().resourceType() != ResourceType.GROUP)
                     .toList());
 
@@ -241,8 +241,8 @@ final class SecuredKafkaTest {
     }
 
     @Test
-    void rightThatIsTakenAway_isWaitedFor_ifTheHandlersSaySo() throws InterruptedException {
-        broker.allowOnly(rights);
+    void revokedAcl_isWaitedFor_ifTheHandlersSaySo() throws InterruptedException {
+        broker.allowOnly(bindings);
         Set<String> told = ConcurrentHashMap.newKeySet();
         TransactionErrorHandler waits = CategoryTransactionErrorHandler.builder()
                 .on(
@@ -261,7 +261,7 @@ final class SecuredKafkaTest {
                 return StreamThreadExceptionResponse.REPLACE_THREAD;
             });
             app.start();
-            for (AclBinding missing : rights) {
+            for (AclBinding missing : bindings) {
                 if (isCreate(missing)) {
                     continue; // all is created
                 }
@@ -273,7 +273,7 @@ final class SecuredKafkaTest {
                 String lacked = " lacks " + missing.entry().operation() + " on ";
                 await().atMost(AppHarness.LONG)
                         .until(() -> told.stream().anyMatch(message -> message.contains(lacked)));
-                broker.allowOnly(rights);
+                broker.allowOnly(bindings);
                 assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
             }
             assertThat(app.state()).isEqualTo(State.RUNNING);

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Session stores and versioned stores answer from outside as they do inside. */
+/** Queries of session and versioned stores return the same data that processors see. */
 final class SessionAndVersionQueriesTest {
     private static final String SESSIONS = "sessions";
     private static final String HISTORY = "history";
@@ -110,13 +110,13 @@ final class SessionAndVersionQueriesTest {
                     .containsExactlyInAnyOrder("a[100,100]=1", "c[101,101]=1");
             assertThat(listed(store.backwardFindSessions("b", "c", Instant.EPOCH, Instant.ofEpochMilli(50))))
                     .containsExactly("b[7,7]=1");
-            QueryResult<KeyValueIterator<Windowed<String>, Long>> answer = app.query(StateQueryRequest.inStore(SESSIONS)
+            QueryResult<KeyValueIterator<Windowed<String>, Long>> result = app.query(StateQueryRequest.inStore(SESSIONS)
                             .withQuery(WindowRangeQuery.<String, Long>withKey("a"))
                             .withPartitions(Set.of(app.queryMetadataForKey(
                                             SESSIONS, "a", Serdes.String().serializer())
                                     .partition())))
                     .getOnlyPartitionResult();
-            assertThat(listed(answer.getResult())).containsExactly("a[1,5]=2", "a[100,100]=1");
+            assertThat(listed(result.getResult())).containsExactly("a[1,5]=2", "a[100,100]=1");
         }
     }
 

@@ -29,13 +29,14 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets several applications of one process be members of one group, on a log whose groups take one member: towards that log they are
- * one. A round is one generation, as of a classic group of Apache Kafka; offsets of an older one are refused.
+ * Lets several applications of one process be members of one group, on a log whose groups take one member: towards that
+ * log they are one. A rebalance is one generation, as of a classic group of Apache Kafka; offsets of an older one are
+ * refused.
  *
  * <p>Thread-safe: one lock; participants are called by one thread of its own, without the lock.
  */
 final class SharedGroup implements LogProvider, AutoCloseable {
-    private final ExecutorService rounds = Executors.newSingleThreadExecutor(task -> new Thread(task, "rebalances"));
+    private final ExecutorService rebalances = Executors.newSingleThreadExecutor(task -> new Thread(task, "rebalances"));
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final List<Throwable> failures = new ArrayList<>();
     private @Nullable GroupMembership real;
@@ -61,16 +62,16 @@ final class SharedGroup implements LogProvider, AutoCloseable {
         return generation;
     }
 
-    /** The group goes on without its oldest member, which hears nothing of it. */
+    /** Removes the oldest member from the group without telling it. */
     synchronized Member forgetOldest() {
         Member oldest = members.remove(members.keySet().iterator().next());
-        round();
+        rebalance();
         return oldest;
     }
 
     /** A member that was forgotten hears of it and joins again. */
     void tell(Member forgotten) {
-        rounds.execute(() -> {
+        rebalances.execute(() -> {
             synchronized (this) {
                 if (forgotten.closed) {
                     return;
@@ -81,13 +82,13 @@ final class SharedGroup implements LogProvider, AutoCloseable {
                 forgotten.id = nextId();
                 members.put(forgotten.id, forgotten);
             }
-            runRound();
+            runRebalance();
         });
     }
 
-    /** Returns when all rounds have ended that were due. */
+    /** Waits for all pending rebalances. */
     void settle() {
-        Futures.getUnchecked(rounds.submit(() -> {}));
+        Futures.getUnchecked(rebalances.submit(() -> {}));
     }
 
     private String nextId() {
@@ -95,13 +96,13 @@ final class SharedGroup implements LogProvider, AutoCloseable {
         return "member-" + joined;
     }
 
-    private void round() {
-        if (!rounds.isShutdown()) {
-            rounds.execute(this::runRound);
+    private void rebalance() {
+        if (!rebalances.isShutdown()) {
+            rebalances.execute(this::runRebalance);
         }
     }
 
-    private void runRound() {
+    private void runRebalance() {
         try {
             List<Member> all;
             synchronized (this) {
@@ -130,7 +131,7 @@ final class SharedGroup implements LogProvider, AutoCloseable {
 
     @Override
     public void close() {
-        rounds.shutdown();
+        rebalances.shutdown();
     }
 
     private final class Client implements LogClient {
@@ -168,7 +169,7 @@ final class SharedGroup implements LogProvider, AutoCloseable {
                 }
                 Member member = new Member(participant, nextId());
                 members.put(member.id, member);
-                round();
+                rebalance();
                 return member;
             }
         }
@@ -215,7 +216,7 @@ final class SharedGroup implements LogProvider, AutoCloseable {
 
         @Override
         public void requestRound() {
-            round();
+            rebalance();
         }
 
         @Override
@@ -225,23 +226,23 @@ final class SharedGroup implements LogProvider, AutoCloseable {
                     return;
                 }
                 if (members.get(id) == this) {
-                    round();
+                    rebalance();
                 }
             }
             throw new TimeoutException("the group has not confirmed " + id + " yet");
         }
 
-        /** Returns when no round is going on that calls the participant: its log may be closed then. */
+        /** Waits until no rebalance is calling the participant, so that its log can be closed. */
         @Override
         public void close() {
             Future<?> settled = CompletableFuture.completedFuture(null);
             synchronized (SharedGroup.this) {
                 closed = true;
                 if (members.remove(id, this)) {
-                    round();
+                    rebalance();
                 }
-                if (!rounds.isShutdown()) {
-                    settled = rounds.submit(() -> {});
+                if (!rebalances.isShutdown()) {
+                    settled = rebalances.submit(() -> {});
                 }
             }
             Futures.getUnchecked(settled);

@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.testing.FaultyLog;
 import org.junit.jupiter.api.AfterEach;
 
-/**
- * Instances in a group that the test directs, on a log in memory that fails when it is told to.
- *
- * <p>Owner: the test.
- */
+/** Instances in a group that the test directs, on a log in memory that fails when it is told to. */
 abstract class SharedGroupFixture extends SharedTasksFixture {
     final SharedGroup group = new SharedGroup();
     final FaultyLog log = FaultyLog.over(group);

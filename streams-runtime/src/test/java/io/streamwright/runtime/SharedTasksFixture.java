@@ -35,10 +35,8 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Instances of one application that counts the records of each key, in this process, which share its tasks. The application is named as
- * the test, as several may share a broker.
- *
- * <p>Owner: the test.
+ * Instances of one application that counts the records of each key, in this process, which share its tasks. The
+ * application is named as the test, as several may share a broker.
  */
 abstract class SharedTasksFixture {
     static final int PARTITIONS = 4;
@@ -113,7 +111,7 @@ abstract class SharedTasksFixture {
         return prepare(counting(instance), instance, more);
     }
 
-    final StreamsApp prepare(Topology program, String instance, String... more) {
+    final StreamsApp prepare(Topology topology, String instance, String... more) {
         Properties settings = harness.settings(more);
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, id);
         settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.resolve(instance).toString());
@@ -121,7 +119,7 @@ abstract class SharedTasksFixture {
         settings.put(StreamsConfig.APPLICATION_SERVER_CONFIG, instance + ":1");
         settings.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), "300");
         settings.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, "0");
-        StreamsApp app = harness.app(program, settings);
+        StreamsApp app = harness.app(topology, settings);
         apps.add(app);
         return app;
     }
@@ -187,7 +185,7 @@ abstract class SharedTasksFixture {
         assertCountedOnce();
     }
 
-    /** An instance that stands still in the middle of a record, until {@link #end}. Owner: the test. */
+    /** An instance that stands still in the middle of a record, until {@link #end}. */
     final class Halt {
         private final CountDownLatch reached = new CountDownLatch(1);
         private final CountDownLatch over = new CountDownLatch(1);

@@ -25,9 +25,9 @@ final class SharedTasksOnKafkaTest extends SharedTasksFixture {
         checkThatASecondInstanceTakesItsShare();
     }
 
-    /** The broker gives it what its former self had, and lets it lead the group if that one did. */
+    /** A restarted static member inherits its previous assignment and leadership. */
     @Test
-    void instanceThatComesBackWithAnotherProgram_isRefused_andTheOthersGoOn() throws Exception {
+    void instanceThatComesBackWithAnotherTopology_isRefused_andTheOthersContinue() throws Exception {
         StreamsApp first = start("first");
         awaitShare(first, PARTITIONS);
         StreamsApp second = start("second");

@@ -78,7 +78,7 @@ final class SharedTasksTest extends SharedGroupFixture {
     }
 
     @Test
-    void instanceWithAnotherProgram_isRefused_andTheOthersGoOn() throws Exception {
+    void instanceWithAnotherTopology_isRefused_andTheOthersContinue() throws Exception {
         StreamsApp first = start("first");
         awaitShare(first, PARTITIONS);
         StreamsBuilder builder = new StreamsBuilder();
@@ -190,7 +190,7 @@ final class SharedTasksTest extends SharedGroupFixture {
     }
 
     @Test
-    void processorThatFailsToCloseWhenItsTaskIsLost_isUpToTheProgram() throws Exception {
+    void processorThatFailsToCloseWhenItsTaskIsLost_isUpToTheHandler() throws Exception {
         List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
         StreamsApp first = prepare("first");
         first.setUncaughtExceptionHandler(failure -> {
@@ -237,7 +237,7 @@ final class SharedTasksTest extends SharedGroupFixture {
     }
 
     @Test
-    void workerThatWasRemoved_doesNotComeBackWithTheNextRound() {
+    void workerThatWasRemoved_doesNotComeBackWithTheNextRebalance() {
         StreamsApp first = prepare("first", StreamsConfig.NUM_STREAM_THREADS_CONFIG, "2");
         first.start();
         awaitShare(first, PARTITIONS);
@@ -252,7 +252,7 @@ final class SharedTasksTest extends SharedGroupFixture {
     }
 
     @Test
-    void workerWhoseTaskFailsOnce_goesOnWithoutARoundOfTheGroup() throws Exception {
+    void workerWhoseTaskFailsOnce_continuesWithoutARebalance() throws Exception {
         AtomicBoolean failed = new AtomicBoolean();
         StreamsApp app = prepare("first", StreamsConfig.NUM_STREAM_THREADS_CONFIG, "2");
         List<Long> found = new ArrayList<>();

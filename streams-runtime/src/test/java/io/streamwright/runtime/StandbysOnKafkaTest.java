@@ -45,7 +45,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 
-/** Instances keep copies of each other's tasks, and take them over with what they have. */
+/** Instances keep standbys of each other's tasks, and take over with that state. */
 @Tag("broker")
 final class StandbysOnKafkaTest extends SharedTasksFixture {
     private final AtomicLong restored = new AtomicLong();
@@ -141,7 +141,7 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
                     .isEqualTo(1);
         });
         assertMetadataKnowsCopies(first);
-        assertCopiesAnswerQueries(first);
+        assertStandbysServeQueries(first);
         restored.set(0);
 
         second.close();
@@ -171,7 +171,7 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
         }
     }
 
-    private void assertCopiesAnswerQueries(StreamsApp app) {
+    private void assertStandbysServeQueries(StreamsApp app) {
         int copied = copiesOf(app).iterator().next().partition();
         StateQueryRequest<ValueAndTimestamp<Long>> request = StateQueryRequest.inStore("counts")
                 .withQuery(KeyQuery.<String, ValueAndTimestamp<Long>>withKey(KEYS.get(0)));
@@ -269,7 +269,7 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
         assertThat(harness.log().topics().names()).noneMatch(topic -> topic.equals(id + "-rows-changelog"));
     }
 
-    /** Counts what is restored. Thread-safe. */
+    /** Counts restored records. Thread-safe. */
     private final class CountingRestores implements StateRestoreListener {
         @Override
         public void onRestoreStart(TopicPartition partition, String storeName, long startOffset, long endOffset) {}
@@ -283,7 +283,7 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
         public void onRestoreEnd(TopicPartition partition, String storeName, long totalRestored) {}
     }
 
-    /** Notes what happens to copies. Thread-safe. */
+    /** Records standby events. Thread-safe. */
     private final class NotingUpdates implements StandbyUpdateListener {
         private final String instance;
 

@@ -29,7 +29,7 @@ class TaskAssignorOnEngineTest {
     @TempDir
     Path directory;
 
-    /** Remembers which tasks ran. Owner: the test. */
+    /** Remembers which tasks ran. */
     public static final class Curious implements TaskAssignor {
         @Override
         public TaskAssignment assign(ApplicationState applicationState) {
@@ -40,7 +40,7 @@ class TaskAssignorOnEngineTest {
         }
     }
 
-    /** Assigns nothing. Owner: the test. */
+    /** Assigns nothing. */
     public static final class Idle implements TaskAssignor {
         @Override
         public TaskAssignment assign(ApplicationState applicationState) {
@@ -90,7 +90,7 @@ class TaskAssignorOnEngineTest {
     }
 
     @Test
-    void wrongAnswer_keepsTheApplicationFromStarting() {
+    void invalidAssignment_keepsTheApplicationFromStarting() {
         try (AppHarness harness = new AppHarness(directory)) {
             harness.createTopic("in", 2);
             try (StreamsApp app = new StreamsApp(

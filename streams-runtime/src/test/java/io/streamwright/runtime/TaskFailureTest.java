@@ -25,7 +25,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A failure of the program's own code takes back its task's transaction, says where, and leaves the others alone. */
+/**
+ * A failure in user code aborts its task's transaction, is reported with its location, and does not affect other tasks.
+ */
 class TaskFailureTest {
     @TempDir
     Path directory;
@@ -194,7 +196,7 @@ class TaskFailureTest {
                         .anySatisfy(suppressed -> assertThat(suppressed).hasMessage("handler")));
     }
 
-    /** Runs until the program fails, and returns what the application says of it. */
+    /** Runs until the user code fails, and returns the reported failure. */
     private String failureOf(Topology topology) {
         StreamsApp app = new StreamsApp(topology, harness.settings());
         app.start();

@@ -28,7 +28,7 @@ class TaskRetryTest {
 
             app.start();
             await().atMost(AppHarness.LONG).until(() -> attempts.get() >= 2);
-            // The other task's output shows that the worker has run more rounds.
+            // The other task's output shows that the worker has run more iterations.
             harness.write("in", "key", "value");
             await().atMost(AppHarness.LONG).until(() -> !harness.read("out").isEmpty());
 

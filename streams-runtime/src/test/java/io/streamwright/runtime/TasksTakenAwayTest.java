@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 /** The group gives tasks to another instance while their transactions are in the middle: all is counted once (KIP-447, KIP-429). */
 final class TasksTakenAwayTest extends SharedGroupFixture {
 
-    /** Another instance comes and is to get half of the tasks, which the first cannot let go of before the given moment. */
+    /**
+     * A second instance joins and is to get half of the tasks, which the first cannot release before the given moment.
+     */
     private void takeAway(StreamsApp first, Runnable letGo) throws InterruptedException {
         StreamsApp second = start("second");
         await().atMost(AppHarness.LONG).until(() -> tasksOf(first) == PARTITIONS / 2);

@@ -69,7 +69,7 @@ final class TransactionIdTest {
     }
 
     @Test
-    void laterRun_goesOnWithTheCommittedOffsets() throws InterruptedException {
+    void laterRun_continuesWithTheCommittedOffsets() throws InterruptedException {
         harness.write("in", "a", "0", "a", "1", "a", "2");
         run("20");
         seen.clear();

@@ -4,11 +4,7 @@ import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
 
-/**
- * What a task does to its transactions, as seen from the log: counts its calls.
- *
- * <p>Thread-safe: as {@link Fault} is.
- */
+/** Counts a task's transaction calls to the log. Thread-safe. */
 final class WatchedTask {
     private final Fault openings;
     private final Fault begins;

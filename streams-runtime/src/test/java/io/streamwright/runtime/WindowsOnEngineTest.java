@@ -87,7 +87,7 @@ class WindowsOnEngineTest {
     }
 
     @Test
-    void c014_hoppingWindows_takeRecordsFromStartToEnd() throws InterruptedException {
+    void hoppingWindows_takeRecordsFromStartToEnd() throws InterruptedException {
         TimeWindows hopping = TimeWindows.ofSizeWithNoGrace(TEN).advanceBy(Duration.ofMillis(4));
         assertThat(run(hopping, records("k", 8, "k", 0, "k", 10, "k", 9, "k", 12, "k", 14)))
                 .containsExactly(
@@ -107,7 +107,7 @@ class WindowsOnEngineTest {
     }
 
     @Test
-    void c014_tumblingWindows_takeRecordsToTheEndOfTheirGrace() throws InterruptedException {
+    void tumblingWindows_takeRecordsToTheEndOfTheirGrace() throws InterruptedException {
         TimeWindows tumbling = TimeWindows.ofSizeAndGrace(TEN, Duration.ofMillis(5));
         assertThat(run(tumbling, records("k", 3, "z", 14, "k", 4, "z", 15, "k", 5, "k", 10)))
                 .containsExactly("k[0,10)=1@3", "z[10,20)=1@14", "k[0,10)=2@4", "z[10,20)=2@15", "k[10,20)=1@10");
@@ -115,7 +115,7 @@ class WindowsOnEngineTest {
 
     @ParameterizedTest
     @EnumSource(Materialized.StoreType.class)
-    void c019_finalResults_areNotLostWhenTimeJumps(Materialized.StoreType type) throws InterruptedException {
+    void finalResults_areNotLostWhenTimeJumps(Materialized.StoreType type) throws InterruptedException {
         // given
         TimeWindows minutes = TimeWindows.ofSizeWithNoGrace(Duration.ofMinutes(1));
         StreamsBuilder builder = new StreamsBuilder();
@@ -161,7 +161,7 @@ class WindowsOnEngineTest {
     }
 
     @Test
-    void c023_windowedKeysWithoutASerde_useTheDefaultOneEverywhere() throws InterruptedException {
+    void windowedKeysWithoutASerde_useTheDefaultOneEverywhere() throws InterruptedException {
         // given a store, a repartition topic and a sink of windowed keys
         TimeWindows windows = TimeWindows.ofSizeWithNoGrace(TEN);
         StreamsBuilder builder = new StreamsBuilder();
@@ -226,8 +226,8 @@ class WindowsOnEngineTest {
     }
 
     @Test
-    void abort_takesBackCountsAndTimeOfItsWindows() throws InterruptedException {
-        // given a program that fails twice, when time has jumped and a window was closed
+    void abort_rollsBackCountsAndTimeOfItsWindows() throws InterruptedException {
+        // given a topology that fails twice, when time has jumped and a window was closed
         TimeWindows windows = TimeWindows.ofSizeWithNoGrace(TEN);
         AtomicInteger failures = new AtomicInteger(2);
         StreamsBuilder builder = new StreamsBuilder();

@@ -51,7 +51,7 @@ class WorkerSchedulingTest {
     }
 
     @Test
-    void responseInEveryRound_doesNotStarveReading() {
+    void responseInEveryIteration_doesNotStarveReading() {
         start(1, 0);
         write("fast", 200, "");
         runUntil(() -> fastRecords == 3);
@@ -74,7 +74,7 @@ class WorkerSchedulingTest {
     }
 
     @Test
-    void dueCommit_doesNotWaitForTheEndOfALongRound() {
+    void dueCommit_doesNotWaitForTheEndOfALongIteration() {
         start(8, 100);
         write("slow", 200, "");
         write("fast", 1, "");

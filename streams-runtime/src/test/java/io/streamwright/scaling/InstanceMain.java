@@ -20,14 +20,14 @@ final class InstanceMain {
 
     /** Runs an instance: the address, the application's id, the instance's name, its directory, and settings. */
     public static void main(String[] args) throws IOException {
-        CountingProgram program = new CountingProgram(args[0], args[1]);
-        Properties settings = program.settings(args[2], Path.of(args[3]));
+        CountingApplication application = new CountingApplication(args[0], args[1]);
+        Properties settings = application.settings(args[2], Path.of(args[3]));
         for (String setting : Arrays.asList(args).subList(4, args.length)) {
             int end = setting.indexOf('=');
             settings.put(setting.substring(0, end), setting.substring(end + 1));
         }
         CategoryTransactionErrorHandler handler = new CategoryTransactionErrorHandler();
-        StreamsApp app = new StreamsApp(program.topology(args[2]), new StreamsConfig(settings));
+        StreamsApp app = new StreamsApp(application.topology(args[2]), new StreamsConfig(settings));
         app.setTransactionErrorHandler(context -> {
             System.out.println("error " + context.category() + " " + context.taskId() + " "
                     + context.cause().getClass().getSimpleName());

@@ -14,7 +14,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that runs one instance of a {@link CountingProgram}: it can be told to close, stopped for a while, and killed.
+ * A process that runs one instance of a {@link CountingApplication}: it can be told to close, stopped for a while, and
+ * killed.
  *
  * <p>Thread-safe: what the process says is kept in a list that is copied when it changes.
  */
@@ -38,14 +39,14 @@ final class InstanceProcess implements AutoCloseable {
     /**
      * Starts an instance.
      *
-     * @param program what it runs
+     * @param application the application to run
      * @param name the instance's own, also of its directory
      * @param directory holds the state of all instances, and what they log
      * @param settings more of them, as {@code name=value}
      */
-    static InstanceProcess start(CountingProgram program, String name, Path directory, String... settings) {
+    static InstanceProcess start(CountingApplication application, String name, Path directory, String... settings) {
         List<String> arguments = new ArrayList<>(List.of(
-                program.address(), program.id(), name, directory.resolve(name).toString()));
+                application.address(), application.id(), name, directory.resolve(name).toString()));
         arguments.addAll(List.of(settings));
         try {
             ProcessBuilder prepared = JavaProcess.prepare(
@@ -87,7 +88,7 @@ final class InstanceProcess implements AutoCloseable {
         signal("STOP");
     }
 
-    /** Lets it go on as if nothing had been. */
+    /** Resumes the process. */
     void thaw() {
         signal("CONT");
     }

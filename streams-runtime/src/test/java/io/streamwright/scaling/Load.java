@@ -14,11 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * A {@link CountingProgram} under a steady load, whichever instances run it.
- *
- * <p>Owner: the test.
- */
+/** A {@link CountingApplication} under a steady load, whichever instances run it. */
 final class Load implements AutoCloseable {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int KEYS_OF_TASK = 8;
@@ -28,14 +24,14 @@ final class Load implements AutoCloseable {
     private final OutputWatch watch;
     private final int tasks;
 
-    /** Makes the program's topics, and begins to write and to watch. */
-    Load(CountingProgram program, int tasks) {
+    /** Creates the topics, and starts writing input and watching output. */
+    Load(CountingApplication application, int tasks) {
         this.tasks = tasks;
-        this.log = Logs.open(program.address(), Map.of());
-        log.topics().create(new TopicSpec(program.input(), tasks, Map.of()));
-        log.topics().create(new TopicSpec(program.output(), tasks, Map.of()));
-        this.writer = new SteadyWriter(log, program.input(), tasks * KEYS_OF_TASK);
-        this.watch = new OutputWatch(log, program.output());
+        this.log = Logs.open(application.address(), Map.of());
+        log.topics().create(new TopicSpec(application.input(), tasks, Map.of()));
+        log.topics().create(new TopicSpec(application.output(), tasks, Map.of()));
+        this.writer = new SteadyWriter(log, application.input(), tasks * KEYS_OF_TASK);
+        this.watch = new OutputWatch(log, application.output());
     }
 
     int tasks() {
@@ -56,7 +52,7 @@ final class Load implements AutoCloseable {
         });
     }
 
-    /** Waits until each of the tasks has committed so many times from now on. */
+    /** Waits for the given number of further commits by each task. */
     void awaitCommits(Set<Integer> chosen, int times) {
         Map<Integer, Long> before = new HashMap<>(watch.commits());
         await().atMost(LONG)

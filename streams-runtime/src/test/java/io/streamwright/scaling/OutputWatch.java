@@ -12,8 +12,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * Reads what the instances of a {@link CountingProgram} have committed, as it comes: which instance runs which task, for how long each
- * task had input and committed nothing, and whether every record was counted once.
+ * Reads the committed output of a {@link CountingApplication} as it arrives, to track: which instance runs which task,
+ * for how long each task had input and committed nothing, and whether every record was counted once.
  *
  * <p>Thread-safe: one lock; the reader belongs to a thread of its own.
  */
@@ -27,7 +27,7 @@ final class OutputWatch implements AutoCloseable {
     private final List<String> mistakes = new ArrayList<>();
     private final List<Wait> waits = new ArrayList<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    // Volatile: set by whoever closes this, read by its thread.
+    // Volatile: set by the closing thread, read by the watching thread.
     private volatile boolean closing;
 
     OutputWatch(LogClient log, String topic) {
@@ -99,7 +99,7 @@ final class OutputWatch implements AutoCloseable {
     }
 
     /**
-     * A time between two commits of a task, without that in which it had nothing to do. Immutable.
+     * A time between two commits of a task, without that in which it had nothing to do.
      *
      * @param task its partition
      * @param instance has made the second commit

@@ -7,10 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Says for how long each task had input and committed nothing, in each part of a run: those that an instance gave to another, and those that
- * stayed where they were.
- *
- * <p>Owner: the test.
+ * Says for how long each task had input and committed nothing, in each part of a run: those that an instance gave to
+ * another, and those that stayed where they were.
  */
 final class PauseReport {
     private final OutputWatch watch;
@@ -84,6 +82,6 @@ final class PauseReport {
                 .toString();
     }
 
-    /** The longest pause of a task in a part of the run. Immutable. */
+    /** The longest pause of a task in a part of the run. */
     private record Pause(long ms, boolean moved) {}
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Instances come and go on Apache Kafka while input is written all the time. */
+/** Instances join and leave on Apache Kafka under continuous input. */
 @Tag("broker")
 final class ScalingTest {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -30,30 +30,30 @@ final class ScalingTest {
 
     private final KafkaBroker broker = KafkaBroker.shared();
 
-    private StreamsApp start(CountingProgram program, String instance, FaultyLog log) {
-        Properties settings = program.settings(instance, directory.resolve(instance));
+    private StreamsApp start(CountingApplication application, String instance, FaultyLog log) {
+        Properties settings = application.settings(instance, directory.resolve(instance));
         settings.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), "200");
-        StreamsApp app = new StreamsApp(program.topology(instance), settings, log);
+        StreamsApp app = new StreamsApp(application.topology(instance), settings, log);
         app.start();
         return app;
     }
 
     @Test
     void instancesComeAndGo_outputIsExact_andTasksThatStayAreNotOpenedAgain() {
-        CountingProgram program = new CountingProgram(broker.address(), "scaled");
+        CountingApplication application = new CountingApplication(broker.address(), "scaled");
         FaultyLog log = new FaultyLog();
         Map<Integer, Fault> openings = new HashMap<>();
         for (int task = 0; task < 6; task++) {
-            String writer = program.id() + "-0_" + task;
+            String writer = application.id() + "-0_" + task;
             openings.put(
                     task, log.at(LogCall.OPEN_WRITER).ofWriter(writer).always().watch());
         }
-        try (Load load = new Load(program, 6);
-                StreamsApp first = start(program, "first", log)) {
+        try (Load load = new Load(application, 6);
+                StreamsApp first = start(application, "first", log)) {
             load.awaitShares("first");
             Set<Integer> stay;
-            try (StreamsApp second = start(program, "second", new FaultyLog());
-                    StreamsApp third = start(program, "third", new FaultyLog())) {
+            try (StreamsApp second = start(application, "second", new FaultyLog());
+                    StreamsApp third = start(application, "third", new FaultyLog())) {
                 load.awaitShares("first", "second", "third");
                 stay = load.tasksOf("first");
             }
@@ -71,27 +71,27 @@ final class ScalingTest {
 
     @Test
     void instanceThatWasStoppedForLongerThanItsSession_isFenced_andComesBack() {
-        CountingProgram program = new CountingProgram(broker.address(), "frozen");
+        CountingApplication application = new CountingApplication(broker.address(), "frozen");
         String heartbeat = StreamsConfig.consumerPrefix("heartbeat.interval.ms") + "=200";
         String session = StreamsConfig.consumerPrefix("session.timeout.ms");
-        try (Load load = new Load(program, 6);
+        try (Load load = new Load(application, 6);
                 InstanceProcess frozen =
-                        InstanceProcess.start(program, "frozen", directory, heartbeat, session + "=1500");
+                        InstanceProcess.start(application, "frozen", directory, heartbeat, session + "=1500");
                 InstanceProcess slow =
-                        InstanceProcess.start(program, "slow", directory, heartbeat, session + "=300000");
-                StreamsApp steady = start(program, "steady", new FaultyLog())) {
+                        InstanceProcess.start(application, "slow", directory, heartbeat, session + "=300000");
+                StreamsApp steady = start(application, "steady", new FaultyLog())) {
             load.awaitShares("frozen", "slow", "steady");
             frozen.freeze();
             load.awaitShares("slow", "steady");
-            // A round begins when the one that was frozen comes back, and does not end before the other is there.
+            // A rebalance begins when the one that was frozen comes back, and does not end before the other is there.
             slow.freeze();
             frozen.thaw();
 
-            // what it had open is refused, and it is told so
+            // its open transaction is refused with an error
             await().atMost(LONG)
                     .until(() ->
                             frozen.said().stream().anyMatch(line -> line.startsWith("error APPLICATION_RECOVERABLE")));
-            // a round keeps nobody waiting
+            // a rebalance blocks no task
             load.awaitCommits(load.tasksOf("steady"), 10);
             slow.thaw();
 
@@ -100,22 +100,22 @@ final class ScalingTest {
         }
     }
 
-    /** Prints how long tasks pause: {@code -Dscaling.rounds=N}, see docs/testing.md. */
+    /** Prints how long tasks pause: {@code -Dscaling.rounds=N}, see docs/contributing.md. */
     @Test
     @EnabledIfSystemProperty(named = "scaling.rounds", matches = "\\d+")
     void pausesOfTasks_whileInstancesComeAndGo() {
-        CountingProgram program = new CountingProgram(broker.address(), "measured");
+        CountingApplication application = new CountingApplication(broker.address(), "measured");
         int tasks = Integer.getInteger("scaling.tasks", 12);
-        try (Load load = new Load(program, tasks);
-                InstanceProcess first = InstanceProcess.start(program, "first", directory)) {
+        try (Load load = new Load(application, tasks);
+                InstanceProcess first = InstanceProcess.start(application, "first", directory)) {
             load.awaitShares(first.name());
             PauseReport report = new PauseReport(load.watch(), tasks);
             Set<Integer> all = load.tasksOf(first.name());
             load.awaitCommits(all, 50);
             report.end("1");
             for (int round = 0; round < Integer.getInteger("scaling.rounds"); round++) {
-                try (InstanceProcess second = InstanceProcess.start(program, "second-" + round, directory);
-                        InstanceProcess third = InstanceProcess.start(program, "third-" + round, directory)) {
+                try (InstanceProcess second = InstanceProcess.start(application, "second-" + round, directory);
+                        InstanceProcess third = InstanceProcess.start(application, "third-" + round, directory)) {
                     load.awaitShares(first.name(), second.name(), third.name());
                     load.awaitCommits(all, 50);
                     report.end("1 -> 3");

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
-/** The changelogs of a task that is killed, by store, and the transactions that it writes to them. Owner: the test's thread. */
+/** The changelogs of a task that is killed, by store, and the transactions that it writes to them. */
 final class ChangelogFiles {
     private final Map<String, FileChangelog> files = new LinkedHashMap<>();
 
@@ -28,12 +28,12 @@ final class ChangelogFiles {
         return files.get(store);
     }
 
-    /** Restores all that the stores miss. */
+    /** Restores the stores to the ends of their changelogs. */
     void restore(TaskStores stores) {
         restore(stores, Map.of());
     }
 
-    /** Restores what the stores miss, up to an offset for each store that has one. */
+    /** Restores the stores, each up to its offset if one is given. */
     void restore(TaskStores stores, Map<String, Long> endOffsets) {
         FakeLog log = new FakeLog().recordsPerPoll(500);
         files.forEach((store, file) -> {

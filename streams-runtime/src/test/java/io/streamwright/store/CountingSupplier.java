@@ -13,7 +13,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
 
-/** A program's own bytes store, which counts what is asked of it. Owner: the test's thread. */
+/** A custom bytes store that counts its operations. */
 final class CountingSupplier implements KeyValueBytesStoreSupplier {
     private final String name;
     private final NavigableMap<Bytes, byte[]> entries = new TreeMap<>();

@@ -30,7 +30,7 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** A log that holds what a test puts there, offset by offset. Owner: the test's thread. */
+/** A log that holds what a test puts there, offset by offset. */
 final class FakeLog implements LogClient {
     private final Map<TopicPartition, Partition> partitions = new HashMap<>();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
@@ -49,7 +49,7 @@ final class FakeLog implements LogClient {
         return this;
     }
 
-    /** What one partition holds. Owner: as the log. */
+    /** The contents of one partition. */
     static final class Partition {
         /** By offset; empty where there is no visible record: a marker, an aborted record, or nothing after compaction. */
         private final List<Optional<LogRecord>> entries = new ArrayList<>();

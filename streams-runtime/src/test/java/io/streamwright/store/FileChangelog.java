@@ -16,10 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A changelog in a file, which outlives a killed process: transactions one after the other, each ended by a marker. What has no
- * marker was never committed. Owner: the test's thread.
- */
+/** A changelog in a file that outlives a killed process. A transaction is committed once its marker is written. */
 final class FileChangelog {
     private static final byte RECORD = 1;
     private static final byte COMMIT = 2;
@@ -119,12 +116,12 @@ final class FileChangelog {
         return entries;
     }
 
-    /** Returns the entries before an offset, which may be behind the last one. */
+    /** Returns the entries before an offset, which may be past the last one. */
     List<Optional<Change>> entries(long endOffset) {
         return entries.subList(0, (int) Math.min(endOffset, entries.size()));
     }
 
-    /** Appends a transaction with its marker; returns the offset behind its last record. */
+    /** Appends a transaction with its marker; returns the offset after its last record. */
     long append(List<Change> changes, boolean commits) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);

@@ -46,7 +46,7 @@ final class KilledHistories {
         TaskStores stores = setup(directory).evictingIf(random.nextBoolean()).open();
         changelogs.restore(stores);
         long time = changelogs.of(VERSIONS).entries().size()
-                * 100L; // goes on from where the killed one was, or a little before
+                * 100L; // resumes at or shortly before the killed process's position
         while (true) {
             boolean commits = random.nextInt(3) > 0;
             write(stores, random, commits ? "clean" : "dirty", time);

@@ -19,10 +19,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Sessions, and versions of rows, that are killed in the middle of anything are what a fresh store is that restores the changelog up to
- * the same offset.
- */
+/** After a kill, session and versioned stores equal fresh stores restored to the same changelog offset. */
 @Tag("process")
 final class KilledHistoriesTest {
     private static final int KILLS = 5;

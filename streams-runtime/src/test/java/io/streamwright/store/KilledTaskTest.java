@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A task that is killed in the middle of anything keeps what it committed, and none of what it did not (C067, C069). */
+/** A killed task keeps exactly its committed state. */
 @Tag("process")
 final class KilledTaskTest {
     private static final int KILLS = 6;
@@ -37,7 +37,7 @@ final class KilledTaskTest {
                             directory.toString(),
                             Long.toString(random.nextLong()))
                     .killAfter(5 + random.nextInt(40));
-            // then each store is at some committed position, behind all that earlier runs left on disk
+            // then each store is at some committed position, no older than that of earlier runs
             ChangelogFiles changelogs = KilledTask.changelogs(directory);
             try (TaskStores stores = KilledTask.setup(directory).open()) {
                 for (String store : KilledTask.STORES) {

@@ -42,7 +42,7 @@ final class KilledWindows {
         changelogs.restore(stores);
         WindowStore<String, String> store = TaskSetup.store(stores, STORE);
         long time = changelogs.of(STORE).entries().size()
-                * 100L; // goes on from where the killed one was, or a little before
+                * 100L; // resumes at or shortly before the killed process's position
         while (true) {
             boolean commits = random.nextInt(3) > 0;
             for (int i = 0; i < WRITES_PER_TRANSACTION; i++) {

@@ -24,11 +24,11 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** Whatever is written, read, committed, dropped and restored: the entries that were used last are there. */
+/** An LRU store keeps the most recently used entries across commits, aborts and restores. */
 final class LruStoreModelTest {
     private static final String STORE = "lru";
 
-    /** What happens next. */
+    /** One step of a run. */
     enum Work {
         PUT,
         GET,
@@ -91,7 +91,7 @@ final class LruStoreModelTest {
         }
     }
 
-    /** The store, its changelog, and what it should hold. Owner: the property. */
+    /** The store, its changelog, and what it should hold. */
     private static final class Run {
         private final int maxEntries;
         private final boolean timestamped;
@@ -99,7 +99,7 @@ final class LruStoreModelTest {
         private TaskStores stores;
         private Uses committed;
         private Uses now;
-        /** What the sealed transaction wrote; null if there is none. */
+        /** The sealed transaction's writes; null if there is none. */
         private List<LogRecord> sealed;
 
         private Uses sealedUses;
@@ -219,7 +219,7 @@ final class LruStoreModelTest {
             sealedUses = now.copy();
         }
 
-        /** What was only read does not count any more: the changelog knows the order of writes. */
+        /** Reads no longer affect recency: the changelog has only the order of writes. */
         private void restart() {
             stores.close();
             stores = open();

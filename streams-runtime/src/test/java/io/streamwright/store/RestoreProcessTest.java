@@ -42,7 +42,7 @@ final class RestoreProcessTest {
         setup = new TaskSetup(directory).logged(TaskSetup.strings(StoreLocation.PERSISTENT, STORE));
     }
 
-    /** Writes down what it is told. Owner: the test's thread. */
+    /** Records its calls. */
     private static final class Progress implements RestoreProgress {
         private final List<String> events = new ArrayList<>();
 
@@ -128,9 +128,9 @@ final class RestoreProcessTest {
         }
     }
 
-    /** C070 a: a commit marker; b: an abort marker after aborted data; d: nothing left where the marker was. */
+    /** It ends with a commit marker, with aborted data and its marker, or with a gap where the marker was. */
     @Test
-    void c070_changelogEndingWithoutAVisibleRecord_isComplete() {
+    void changelogEndingWithoutAVisibleRecord_isComplete() {
         log.recordsPerPoll(1)
                 .partition(CHANGELOG)
                 .record("a", "1")
@@ -145,7 +145,7 @@ final class RestoreProcessTest {
     }
 
     @Test
-    void c070_changelogOfNothingButMarkers_isComplete() {
+    void changelogOfNothingButMarkers_isComplete() {
         log.partition(CHANGELOG).invisible().invisible();
         try (TaskStores stores = setup.open()) {
             restore(stores);
@@ -181,7 +181,7 @@ final class RestoreProcessTest {
     }
 
     @Test
-    void c068_restoreThatWasClosedInTheMiddle_goesOnWhereItWas() {
+    void restoreThatWasClosedInTheMiddle_continuesWhereItWas() {
         // given
         FakeLog.Partition changelog = log.recordsPerPoll(10).partition(CHANGELOG);
         for (int i = 0; i < 100; i++) {

@@ -31,7 +31,7 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.PlainTableConfig;
 
-/** What a program changes in the settings of RocksDB is so for the store, and cannot change what is in it. */
+/** A config setter's RocksDB options apply to its store, but cannot change the store's contents. */
 final class RocksDbConfigSetterTest {
     private static final String CHANGED = "changed";
     private static final String OTHER = "other";
@@ -93,7 +93,7 @@ final class RocksDbConfigSetterTest {
     }
 
     @Test
-    void whatWouldChangeTheStore_isLeftAside() throws IOException {
+    void whatWouldChangeTheStore_isIgnored() throws IOException {
         // when
         TaskStores stores = open(Breaking.class);
         KeyValueStore<String, String> store = TaskSetup.store(stores, CHANGED);
@@ -247,7 +247,7 @@ final class RocksDbConfigSetterTest {
         }
     }
 
-    /** Tries what a store cannot bear. */
+    /** Sets options that would corrupt the store. */
     public static final class Breaking implements RocksDBConfigSetter {
 
         /** For settings that name the class. */

@@ -16,7 +16,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Aborting costs what the transaction did, not what the store holds. */
+/** The cost of an abort depends on the size of the transaction, not of the store. */
 final class RollbackCostTest {
     private static final String STORE = "store";
     private static final int COMMITTED_KEYS = 1_000_000;

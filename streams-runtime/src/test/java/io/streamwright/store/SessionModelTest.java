@@ -38,14 +38,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
-/** Whatever is done in whatever order, a session store is what a sorted map of sessions and the highest end would be. */
+/** Under random operations, a session store agrees with a sorted map of sessions. */
 @Tag("slow")
 final class SessionModelTest {
     private static final String STORE = "store";
     private static final long RETENTION_MS = 150_000;
     private static final long STEP_MS = 20_000;
 
-    /** Keys that begin like others, also like others with the first bytes of a time behind. */
+    /** Keys that are prefixes of others, also when followed by the first bytes of a timestamp. */
     private static final List<Bytes> KEYS = Stream.of(
                     "", "00", "0000", "61", "610000", "6100000000000000", "ff", "ffff")
             .map(hex -> Bytes.wrap(HexFormat.of().parseHex(hex)))
@@ -69,7 +69,7 @@ final class SessionModelTest {
         RESTART
     }
 
-    /** What to do; times count in steps. */
+    /** An operation; times count in steps. */
     record Step(Kind kind, int key, int otherKey, int time, int otherTime) {
         long startMs() {
             return Math.min(time, otherTime) * STEP_MS;
@@ -144,7 +144,7 @@ final class SessionModelTest {
         }
     }
 
-    /** What a store holds. Immutable. */
+    /** The expected contents of a store. */
     private record Content(TreeMap<Session, String> sessions, long observed) {
         boolean isLive(Session session) {
             return session.end > observed - RETENTION_MS;
@@ -170,7 +170,7 @@ final class SessionModelTest {
         }
     }
 
-    /** The store and the model beside it. Owner: the test's thread. */
+    /** The store and the model beside it. */
     private static final class Run implements AutoCloseable {
         private static final Content EMPTY = new Content(new TreeMap<>(), -1);
         private static final TopicPartition CHANGELOG = TaskSetup.changelogOf(STORE);

@@ -208,7 +208,7 @@ final class SessionStoreTest {
     }
 
     @Test
-    void supplierOfTheProgramsOwn_isRefused() {
+    void customSupplier_isRefused() {
         SessionBytesStoreSupplier theirs = new SessionBytesStoreSupplier() {
             @Override
             public String name() {

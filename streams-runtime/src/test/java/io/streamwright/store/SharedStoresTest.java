@@ -41,13 +41,13 @@ final class SharedStoresTest {
     enum Kind {
         PERSISTENT,
         IN_MEMORY,
-        OF_THE_PROGRAM;
+        CUSTOM;
 
         KeyValueBytesStoreSupplier supplier() {
             return switch (this) {
                 case PERSISTENT -> Stores.persistentKeyValueStore(STORE);
                 case IN_MEMORY -> Stores.inMemoryKeyValueStore(STORE);
-                case OF_THE_PROGRAM -> new CountingSupplier(STORE);
+                case CUSTOM -> new CountingSupplier(STORE);
             };
         }
     }
@@ -126,7 +126,7 @@ final class SharedStoresTest {
                 assertThat(view.approximateNumEntries()).isNotNegative();
                 Set<Integer> together = new HashSet<>();
                 int keys = 0;
-                try (KeyValueIterator<String, Integer> all = kind == Kind.OF_THE_PROGRAM || newest % 2 == 0
+                try (KeyValueIterator<String, Integer> all = kind == Kind.CUSTOM || newest % 2 == 0
                         ? view.range("k", "l")
                         : view.reverseRange("k", "l")) {
                     while (all.hasNext()) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Stores that a program makes by itself, outside of a task. */
+/** Stores that user code creates outside a task. */
 final class StandaloneStoresTest {
     @TempDir
     private Path directory;
@@ -58,7 +58,7 @@ final class StandaloneStoresTest {
 
     @ParameterizedTest
     @EnumSource(StoreLocation.class)
-    void bytesStore_ofAHouseSupplier_works(StoreLocation location) {
+    void bytesStore_ofABuiltInSupplier_works(StoreLocation location) {
         KeyValueStore<Bytes, byte[]> store =
                 TaskSetup.supplier(location, "bytes").get();
         store.init(TestContext.in(directory), store);

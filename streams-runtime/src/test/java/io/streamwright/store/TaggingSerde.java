@@ -10,8 +10,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Strings whose length stands in a header that the serializer adds, as the id of a schema does; the deserializer says what it found there.
- * Thread-safe: holds nothing.
+ * A string serde that puts the length into a header, like a schema id. The deserializer reports the header that it
+ * found.
  */
 public final class TaggingSerde implements Serde<String> {
     private static final String LENGTH = "length";

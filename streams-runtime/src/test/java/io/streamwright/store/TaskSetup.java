@@ -22,7 +22,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
-/** Opens the stores of one task again and again, and plays the transaction around them. Owner: the test's thread. */
+/** Opens the stores of one task again and again, and plays the transaction around them. */
 final class TaskSetup {
     static final TaskId TASK = new TaskId(0, 1);
     static final FlushLimits TINY_FLUSH_LIMITS = new FlushLimits(64 << 10, 16 << 10, 50, 0);
@@ -126,7 +126,7 @@ final class TaskSetup {
         stores.commit(written);
     }
 
-    /** Writes the changes; returns the offsets behind them. */
+    /** Writes the changes; returns the offsets after them. */
     static Map<TopicPartition, Long> write(TaskStores stores) {
         Map<TopicPartition, Long> next = new HashMap<>();
         Map<TopicPartition, String> names = new HashMap<>();

@@ -381,7 +381,7 @@ final class TaskStoresTest {
         }
     }
 
-    /** Builds nothing the engine knows. Owner: the test's thread. */
+    /** Builds nothing the engine knows. */
     private static final class ForeignBuilder implements StoreBuilder<StateStore> {
         @Override
         public StoreBuilder<StateStore> withCachingEnabled() {

@@ -60,7 +60,7 @@ final class TaskViewTest {
         PERSISTENT,
         IN_MEMORY,
         SUPPLIED,
-        /** By a supplier that hands out a store of the house. */
+        /** A supplier that returns a built-in store. */
         DECORATED;
 
         StoreBuilder<KeyValueStore<String, String>> builder() {
@@ -76,7 +76,7 @@ final class TaskViewTest {
         }
     }
 
-    /** A supplier of the program's. Immutable. */
+    /** A custom supplier. */
     private record Decorated(KeyValueBytesStoreSupplier inside) implements KeyValueBytesStoreSupplier {
         @Override
         public String name() {
@@ -132,9 +132,9 @@ final class TaskViewTest {
             // then
             assertThat(get(stores.view(), "a")).isEqualTo("1");
             stores.commit(Map.of(INPUT, 9L), written);
-            PositionedResult<String> answer =
+            PositionedResult<String> result =
                     stores.view().ask(STORE, false, asked -> typed(asked).get("a"));
-            assertThat(answer).isEqualTo(new PositionedResult<>("2", Map.of(INPUT, 9L)));
+            assertThat(result).isEqualTo(new PositionedResult<>("2", Map.of(INPUT, 9L)));
             stores.rollback();
             assertThat(get(stores.view(), "a")).isEqualTo("2");
         }
@@ -142,7 +142,7 @@ final class TaskViewTest {
 
     @ParameterizedTest
     @EnumSource(Backend.class)
-    void iterator_goesOnToSeeItsCommit(Backend backend) {
+    void iterator_continuesToSeeItsCommit(Backend backend) {
         try (TaskStores stores = open(backend)) {
             KeyValueStore<String, String> store = TaskSetup.store(stores, STORE);
             Stream.of("a", "b", "c").forEach(key -> store.put(key, "old"));
@@ -188,7 +188,7 @@ final class TaskViewTest {
 
     @ParameterizedTest
     @EnumSource(Backend.class)
-    void storeThatIsBehind_saysByHowMuch_andAnswersWhoDoesNotMind(Backend backend) {
+    void storeThatIsBehind_saysByHowMuch_andServesStaleQueries(Backend backend) {
         try (TaskStores stores = open(backend)) {
             TaskSetup.<KeyValueStore<String, String>>store(stores, STORE).put("a", "1");
             commit(stores);
@@ -232,7 +232,7 @@ final class TaskViewTest {
 
     @ParameterizedTest
     @EnumSource(Backend.class)
-    void questionThatFails_leavesNoIteratorOpen(Backend backend) {
+    void queryThatFails_leavesNoIteratorOpen(Backend backend) {
         try (TaskStores stores = open(backend)) {
             assertThatThrownBy(() -> stores.view().ask(STORE, false, store -> {
                         typed(store).all();
@@ -243,7 +243,7 @@ final class TaskViewTest {
         }
     }
 
-    /** Each commit sets all keys to its number; a transaction that is taken back sets some of them to a negative one. */
+    /** Each commit sets all keys to its number; an aborted transaction sets some of them to a negative one. */
     @ParameterizedTest
     @EnumSource(Backend.class)
     void readersBesideTheWorker_seeWholeCommitsOnly_inTheirOrder(Backend backend) throws Exception {
@@ -290,21 +290,21 @@ final class TaskViewTest {
         }
     }
 
-    /** Returns how many answers there were. */
+    /** Returns the number of results. */
     private static long readUntil(AtomicBoolean done, TaskView view, Backend backend) {
-        long answers = 0;
+        long results = 0;
         long last = 0;
         do {
-            PositionedResult<KeyValueIterator<String, String>> answer =
+            PositionedResult<KeyValueIterator<String, String>> result =
                     view.ask(STORE, false, store -> typed(store).all());
             Set<String> values = new HashSet<>();
             int count = 0;
-            try (KeyValueIterator<String, String> all = answer.value()) {
+            try (KeyValueIterator<String, String> all = result.value()) {
                 for (; all.hasNext(); count++) {
                     values.add(all.next().value);
                 }
             }
-            long consumed = answer.consumed().getOrDefault(INPUT, 0L);
+            long consumed = result.consumed().getOrDefault(INPUT, 0L);
             assertThat(count).isEqualTo(KEYS);
             assertThat(values).hasSize(1);
             long seen = Long.parseLong(values.iterator().next());
@@ -315,10 +315,10 @@ final class TaskViewTest {
             }
             assertThat(seen).isGreaterThanOrEqualTo(last);
             last = seen;
-            assertThat(Long.parseLong(get(view, "key-" + answers % KEYS))).isGreaterThanOrEqualTo(last);
-            answers++;
+            assertThat(Long.parseLong(get(view, "key-" + results % KEYS))).isGreaterThanOrEqualTo(last);
+            results++;
         } while (!done.get());
-        return answers;
+        return results;
     }
 
     /** Reading native memory that was given back would end the process, and with it this test. */

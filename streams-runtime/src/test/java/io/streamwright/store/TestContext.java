@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
 
-/** What stores are told of their task in tests. Immutable. */
+/** A store context for tests. */
 record TestContext(Path directory, Serde<?> defaultKeySerde, Serde<?> defaultValueSerde, Map<String, Object> appConfigs)
         implements StateStoreContext {
 

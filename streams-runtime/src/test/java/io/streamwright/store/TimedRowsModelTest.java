@@ -32,12 +32,12 @@ import net.jqwik.api.Provide;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** Whatever is written, committed, dropped, restored and opened again: rows are found in the order of time. */
+/** Rows are found in time order across commits, aborts, restores and reopens. */
 final class TimedRowsModelTest {
     private static final String STORE = "rows";
     private static final List<String> KEYS = List.of("a", "b", "bb", "c", "");
 
-    /** What happens next. */
+    /** One step of a run. */
     enum Work {
         PUT,
         DELETE,
@@ -45,7 +45,7 @@ final class TimedRowsModelTest {
         COMMIT,
         ROLLBACK,
         REOPEN,
-        /** A program without the index writes meanwhile. */
+        /** A topology without the index writes meanwhile. */
         CHANGE_WITHOUT_INDEX,
         RESTORE
     }
@@ -96,7 +96,7 @@ final class TimedRowsModelTest {
         }
     }
 
-    /** The store and what it should hold. Owner: the property. */
+    /** The store and what it should hold. */
     private static final class Run {
         private final Path directory;
         private final StoreLocation location;

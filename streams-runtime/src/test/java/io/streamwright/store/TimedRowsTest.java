@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 
-/** What finding rows by time costs. */
+/** The cost of finding rows by time. */
 final class TimedRowsTest {
     private static final String STORE = "rows";
     private static final int ROWS = 100_000;
@@ -95,7 +95,7 @@ final class TimedRowsTest {
 
     @Test
     void openingWithoutIndex_findsAllRows() {
-        // given rows of a program without a time to live
+        // given rows of a topology without a time to live
         storage.write(List.of(new StoreUpdate(STORE, 9, receiver -> {
             for (int number = 0; number < ROWS; number++) {
                 receiver.accept(key(number), row(ROWS - number));
@@ -109,7 +109,7 @@ final class TimedRowsTest {
         assertThat(rows.keysNotAfter(Long.MAX_VALUE, Integer.MAX_VALUE)).hasSize(ROWS);
     }
 
-    /** Counts reads and steps. Owner: the test. */
+    /** Counts reads and steps. */
     private static final class CountingStorage implements CommittedStorage {
         private final InMemoryStorage inner = new InMemoryStorage();
         int operations;

@@ -30,7 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Bytes;
 
-/** Whatever is done in whatever order, a store is what a sorted map would be. */
+/** Under random operations, a store agrees with a sorted map. */
 @Tag("slow")
 final class TransactionModelTest {
     private static final String STORE = "store";
@@ -113,7 +113,7 @@ final class TransactionModelTest {
     /** An iterator and what it must return. */
     private record Opened(KeyValueIterator<Bytes, byte[]> iterator, List<String> expected) {}
 
-    /** The store and the model beside it. Owner: the test's thread. */
+    /** The store and the model beside it. */
     private static final class Run implements AutoCloseable {
         private final TaskSetup setup;
         private final boolean survivesRestart;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What processors see of a store: nulls, iterators and failures of serdes. */
+/** A store as processors see it: nulls, iterators and serde failures. */
 final class TypedStoreTest {
     private static final String STORE = "store";
 
@@ -57,7 +57,7 @@ final class TypedStoreTest {
 
     @ParameterizedTest
     @EnumSource(StoreLocation.class)
-    void c075_deletedKeys_doNotComeBackInAll(StoreLocation location) {
+    void deletedKeys_doNotComeBackInAll(StoreLocation location) {
         try (TaskStores stores = openStrings(location)) {
             KeyValueStore<String, String> store = TaskSetup.store(stores, STORE);
             for (int key = 0; key < 5; key++) {
@@ -78,7 +78,7 @@ final class TypedStoreTest {
 
     @ParameterizedTest
     @EnumSource(StoreLocation.class)
-    void c075_deletingInTheLoop_showsEachKeyOnceAndGetSeesTheDelete(StoreLocation location) {
+    void deletingInTheLoop_showsEachKeyOnceAndGetSeesTheDelete(StoreLocation location) {
         try (TaskStores stores = openStrings(location)) {
             KeyValueStore<String, String> store = TaskSetup.store(stores, STORE);
             for (int key = 0; key < 5; key++) {
@@ -154,7 +154,7 @@ final class TypedStoreTest {
         }
     }
 
-    /** Fails on null, as serdes may (C088). */
+    /** Fails on null, as serdes may. */
     private static Serde<String> strict() {
         Serializer<String> serializer = (topic, data) -> {
             assertThat(data).isNotNull();
@@ -168,7 +168,7 @@ final class TypedStoreTest {
     }
 
     @Test
-    void c088_null_neverReachesASerde() {
+    void null_neverReachesASerde() {
         StoreBuilder<?> builder =
                 Stores.keyValueStoreBuilder(Stores.persistentKeyValueStore(STORE), strict(), strict());
         try (TaskStores stores = open(builder)) {
@@ -184,7 +184,7 @@ final class TypedStoreTest {
     }
 
     @Test
-    void c088_timestampedNull_neverReachesASerde() {
+    void timestampedNull_neverReachesASerde() {
         StoreBuilder<?> builder =
                 Stores.timestampedKeyValueStoreBuilder(Stores.persistentKeyValueStore(STORE), strict(), strict());
         try (TaskStores stores = open(builder)) {

@@ -40,7 +40,7 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A versioned store answers as that of Kafka Streams does, and has a changelog of the same records. */
+/** A versioned store returns the same results and writes the same changelog as that of Kafka Streams. */
 @Tag("slow")
 @net.jqwik.api.Tag("slow")
 final class VersionedKafkaComparisonTest {
@@ -57,7 +57,7 @@ final class VersionedKafkaComparisonTest {
         GET_AS_OF
     }
 
-    /** What to do; a time is counted from the begin, so that later steps tend to later times. */
+    /** An operation. Its time is relative, so that later steps tend to have later times. */
     record Step(Kind kind, int key, int time) {}
 
     /** A changelog record in text. */
@@ -76,7 +76,7 @@ final class VersionedKafkaComparisonTest {
     }
 
     @Property
-    void anyCalls_areAnsweredAndLoggedAsByKafkaStreams(@ForAll("steps") List<Step> steps) throws IOException {
+    void anyCalls_returnAndAreLoggedAsByKafkaStreams(@ForAll("steps") List<Step> steps) throws IOException {
         Path directory = InMemoryTempDir.create();
         try (Theirs driver = new Theirs(directory);
                 TaskStores stores = setup(directory.resolve("ours")).open()) {
@@ -84,7 +84,7 @@ final class VersionedKafkaComparisonTest {
             for (int index = 0; index < steps.size(); index++) {
                 compare(driver, stores, steps.get(index), index, theirs);
             }
-            // what Kafka Streams logged is the same store, too
+            // the changelog of Kafka Streams restores to the same store
             checkRestored(directory, theirs, driver);
         } finally {
             try (Stream<Path> files = Files.walk(directory)) {
@@ -124,11 +124,11 @@ final class VersionedKafkaComparisonTest {
         return new TaskSetup(directory).logged(builder);
     }
 
-    /** The store of Kafka Streams in its driver, which logs what a processor does. Owner: the test's thread. */
+    /** The store of Kafka Streams in its driver, which logs what a processor does. */
     private static final class Theirs implements AutoCloseable {
         private final TopologyTestDriver driver;
         private Function<org.apache.kafka.streams.state.VersionedKeyValueStore<String, String>, Object> next;
-        private Object answer;
+        private Object result;
 
         Theirs(Path directory) {
             org.apache.kafka.streams.Topology topology = new org.apache.kafka.streams.Topology();
@@ -154,7 +154,7 @@ final class VersionedKafkaComparisonTest {
             return new ContextualProcessor<>() {
                 @Override
                 public void process(Record<Object, Object> record) {
-                    answer = next.apply(context().getStateStore(STORE));
+                    result = next.apply(context().getStateStore(STORE));
                 }
             };
         }
@@ -164,7 +164,7 @@ final class VersionedKafkaComparisonTest {
             next = operation;
             driver.createInputTopic("in", new StringSerializer(), new StringSerializer())
                     .pipeInput("any", "any", 0L);
-            return answer;
+            return result;
         }
 
         List<Logged> logged() {
@@ -215,7 +215,10 @@ final class VersionedKafkaComparisonTest {
         return record == null ? "" : record.toString();
     }
 
-    /** As Kafka Streams, but what was refused is not logged, and what is newest is logged again behind what came out of order. */
+    /**
+     * As in Kafka Streams, except that rejected writes are not logged, and the newest version is logged again after an
+     * out-of-order write.
+     */
     private static void checkLogged(
             List<Logged> logged, List<Logged> theirs, boolean outOfOrder, VersionedRecord<String> newest) {
         if (!logged.isEmpty()) {

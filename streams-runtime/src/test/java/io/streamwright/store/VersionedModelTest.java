@@ -34,12 +34,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
-/** Whatever is done in whatever order, a versioned store is what a sorted map of all versions and the highest timestamp would be. */
+/** Under random operations, a versioned store agrees with a sorted map of all versions. */
 final class VersionedModelTest {
     private static final String STORE = "store";
     private static final long RETENTION_MS = 20;
 
-    /** Keys that begin like others, also like others with the first bytes of a time behind. */
+    /** Keys that are prefixes of others, also when followed by the first bytes of a timestamp. */
     private static final List<Bytes> KEYS = Stream.of("", "00", "61", "610000", "6100000000000000", "ff")
             .map(hex -> Bytes.wrap(HexFormat.of().parseHex(hex)))
             .toList();
@@ -60,7 +60,7 @@ final class VersionedModelTest {
         RESTORE
     }
 
-    /** What to do; a time is counted from the begin, so that later steps tend to later times. */
+    /** An operation. Its time is relative, so that later steps tend to have later times. */
     record Step(Kind kind, int key, int time, int length) {}
 
     @Provide
@@ -114,7 +114,7 @@ final class VersionedModelTest {
         }
     }
 
-    /** All versions ever put, and the highest timestamp. Immutable. */
+    /** All versions ever put, and the highest timestamp. */
     private record Content(Map<Bytes, TreeMap<Long, Optional<String>>> versions, long observed, long retention) {
         boolean takes(long timestamp) {
             return timestamp >= observed - retention;
@@ -181,7 +181,7 @@ final class VersionedModelTest {
         }
     }
 
-    /** The store and the model beside it. Owner: the test's thread. */
+    /** The store and the model beside it. */
     private static final class Run implements AutoCloseable {
         private static final TopicPartition CHANGELOG = TaskSetup.changelogOf(STORE);
 

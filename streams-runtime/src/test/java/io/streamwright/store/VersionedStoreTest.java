@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a versioned store keeps, for how long, and what it refuses. */
+/** Contents, retention and validation of versioned stores. */
 final class VersionedStoreTest {
     private static final String STORE = "store";
 
@@ -195,7 +195,7 @@ final class VersionedStoreTest {
     }
 
     @Test
-    void supplierOfTheProgramsOwn_isRefused() {
+    void customSupplier_isRefused() {
         VersionedBytesStoreSupplier theirs = new VersionedBytesStoreSupplier() {
             @Override
             public String name() {

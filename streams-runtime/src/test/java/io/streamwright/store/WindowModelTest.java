@@ -38,7 +38,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
-/** Whatever is done in whatever order, a window store is what a list of windows and the highest start would be. */
+/** Under random operations, a window store agrees with a list of windows. */
 @Tag("slow")
 final class WindowModelTest {
     private static final String STORE = "store";
@@ -46,7 +46,7 @@ final class WindowModelTest {
     private static final long WINDOW_MS = 30_000;
     private static final long STEP_MS = 20_000;
 
-    /** Keys that begin like others, also like others with the first bytes of a time behind. */
+    /** Keys that are prefixes of others, also when followed by the first bytes of a timestamp. */
     private static final List<Bytes> KEYS = Stream.of(
                     "", "00", "0000", "61", "610000", "6100000000000000", "ff", "ffff")
             .map(hex -> Bytes.wrap(HexFormat.of().parseHex(hex)))
@@ -69,7 +69,7 @@ final class WindowModelTest {
         RESTART
     }
 
-    /** What to do; times count in steps. */
+    /** An operation; times count in steps. */
     record Step(Kind kind, int key, int otherKey, int time, int otherTime) {}
 
     @Provide
@@ -140,7 +140,7 @@ final class WindowModelTest {
         }
     }
 
-    /** What a store holds. Immutable. */
+    /** The expected contents of a store. */
     private record Content(List<Entry> entries, long observed) {
         boolean isLive(long start) {
             return start > observed - RETENTION_MS;
@@ -169,7 +169,7 @@ final class WindowModelTest {
         }
     }
 
-    /** The store and the model beside it. Owner: the test's thread. */
+    /** The store and the model beside it. */
     private static final class Run implements AutoCloseable {
         private static final Content EMPTY = new Content(List.of(), -1);
         private static final TopicPartition CHANGELOG = TaskSetup.changelogOf(STORE);

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a window store keeps, for how long, and in which bytes. */
+/** Contents, retention and byte layout of window stores. */
 final class WindowStoreTest {
     private static final String STORE = "store";
     private static final TopicPartition CHANGELOG = TaskSetup.changelogOf(STORE);
@@ -183,7 +183,7 @@ final class WindowStoreTest {
     }
 
     @Test
-    void olderProgramWithAnotherRetention_keepsItsWindows() {
+    void olderTopologyWithAnotherRetention_keepsItsWindows() {
         try (TaskStores stores = open(strings(minutes(StoreLocation.PERSISTENT, 10)))) {
             WindowStore<String, String> store = TaskSetup.store(stores, STORE);
             for (int minute = 0; minute < 10; minute++) {
@@ -292,7 +292,7 @@ final class WindowStoreTest {
     }
 
     @Test
-    void supplierOfTheProgramsOwn_isRefused() {
+    void customSupplier_isRefused() {
         WindowBytesStoreSupplier theirs = new WindowBytesStoreSupplier() {
             @Override
             public String name() {

@@ -15,7 +15,7 @@ class PunctuationsTest {
     private final Punctuations punctuations = new Punctuations();
     private final GraphNode node = new Nothing("node");
 
-    /** Case C089, wall clock: advance 10, 47, 3, 7, 3. */
+    /** Wall clock: advance 10, 47, 3, 7, 3. */
     @Test
     void wallClockAfterAGap_runsOnceAndKeepsTheGrid() {
         punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, OptionalLong.empty(), 10, ran::add);
@@ -27,7 +27,7 @@ class PunctuationsTest {
         assertThat(ran).containsExactly(10L, 57L, 60L, 70L);
     }
 
-    /** Case C089, stream time: records at 3, 12, 14, 55, 57, 60. */
+    /** Stream time: records at 3, 12, 14, 55, 57, 60. */
     @Test
     void streamTimeAfterAGap_runsOnceAndKeepsTheGrid() {
         punctuations.schedule(node, PunctuationType.STREAM_TIME, 0, OptionalLong.empty(), 10, ran::add);
@@ -59,7 +59,7 @@ class PunctuationsTest {
     }
 
     @Test
-    void scheduleMadeAnewAfterARewind_goesOnWhereTheCommittedOneStood() {
+    void scheduleRecreatedAfterARewind_continuesWhereTheCommittedOneStood() {
         // given a schedule that is due next at 60, committed, and then run at 60
         punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, OptionalLong.empty(), 10, ran::add);
         wallClock(57);
@@ -67,7 +67,7 @@ class PunctuationsTest {
         punctuations.commit();
         wallClock(60);
         ran.clear();
-        // when the processor is made anew at 65 and schedules again
+        // when the processor is recreated at 65 and schedules again
         punctuations.cancelAll(node);
         punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 75, OptionalLong.empty(), 10, ran::add);
         // then what was not committed runs again
@@ -76,7 +76,7 @@ class PunctuationsTest {
     }
 
     @Test
-    void punctuatorThatCancelsAnother_isObeyedWithinTheSameRound() {
+    void punctuatorThatCancelsAnother_isObeyedWithinTheSamePass() {
         List<Cancellable> second = new ArrayList<>();
         punctuations.schedule(
                 node,

@@ -37,14 +37,14 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Whatever comes on which stream, an aggregation of several streams writes what Kafka Streams writes. */
+/** Cogroups write the same records as in Kafka Streams, for any input. */
 @Tag("slow")
 final class CogroupDifferentialTest {
     private static final int TOPICS = 3;
     private static final int LATEST_MS = 80;
 
     /**
-     * What is aggregated.
+     * The parameters of a cogroup.
      *
      * @param rekeyed whether the second stream has another key than its topic
      * @param cached whether caching is on
@@ -186,7 +186,10 @@ final class CogroupDifferentialTest {
         return settings;
     }
 
-    /** Returns what is written to each topic; of the changelog what it ends with, as both write deletions of what never was. */
+    /**
+     * Returns each topic's records, but only the changelog's final state, as both libraries log deletions of absent
+     * keys.
+     */
     private static Map<String, Object> ours(StreamsBuilder builder, Shape shape, List<Input> inputs)
             throws IOException {
         Path directory = InMemoryTempDir.create();
@@ -230,7 +233,7 @@ final class CogroupDifferentialTest {
         return written.all();
     }
 
-    /** What was written, in text. Owner: one run. */
+    /** The output as text. */
     private static final class Written {
         private final Map<String, List<String>> records = new TreeMap<>();
         private final Map<String, String> changelog = new TreeMap<>();

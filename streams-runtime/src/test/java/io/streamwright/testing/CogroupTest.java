@@ -32,7 +32,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a program sees of a table that several streams are aggregated into. */
 final class CogroupTest {
     @TempDir
     private Path directory;
@@ -89,10 +88,10 @@ final class CogroupTest {
     }
 
     @Test
-    void joinOfTableThatIsHeldBack_meetsTheRowThatWasPassedOn() {
+    void joinOfTableThatIsHeldBack_meetsTheRowThatWasForwarded() {
         // given
         StreamsBuilder builder = new StreamsBuilder();
-        KTable<String, String> other = builder.table("in3"); // passes on its updates first
+        KTable<String, String> other = builder.table("in3"); // forwards its updates first
         cogroup(builder)
                 .aggregate(() -> "")
                 .join(other, (left, right) -> left + "/" + right)
@@ -117,11 +116,11 @@ final class CogroupTest {
     }
 
     @Test
-    void joinOfWindowsThatAreHeldBack_meetsTheRowThatWasPassedOn() {
+    void joinOfWindowsThatAreHeldBack_meetsTheRowThatWasForwarded() {
         // given
         TimeWindows windows = TimeWindows.ofSizeWithNoGrace(Duration.ofMillis(100));
         StreamsBuilder builder = new StreamsBuilder();
-        KTable<Windowed<String>, String> other = builder.<String, String>stream("in3") // passes on its updates first
+        KTable<Windowed<String>, String> other = builder.<String, String>stream("in3") // forwards its updates first
                 .groupByKey()
                 .windowedBy(windows)
                 .reduce((first, second) -> second);
@@ -223,7 +222,8 @@ final class CogroupTest {
             output(driver, "out");
             // when
             pipe(driver, "in2", "k", "c", 6);
-            // then the aggregate does not start anew, as in Kafka Streams, where only the store has let the window go
+            // then the aggregate does not restart, as it does in Kafka Streams, where only the store has expired the
+            // window
             assertThat(output(driver, "out")).isEmpty();
         }
     }
@@ -333,7 +333,7 @@ final class CogroupTest {
     }
 
     @Test
-    void streamOfAnotherProgram_isRefused() {
+    void streamOfAnotherBuilder_isRefused() {
         CogroupedKStream<String, String> streams = cogroup(new StreamsBuilder());
         KGroupedStream<String, String> other =
                 new StreamsBuilder().<String, String>stream("in3").groupByKey();

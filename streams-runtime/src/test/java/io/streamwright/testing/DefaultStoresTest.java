@@ -21,7 +21,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/** Stores are of the kind that the program chooses, otherwise of the one that the settings name, otherwise on disk. */
+/** A store's type comes from the topology, else from the settings, and is persistent by default. */
 final class DefaultStoresTest {
 
     /** Keeps tables in memory that fits few rows. */
@@ -82,7 +82,7 @@ final class DefaultStoresTest {
     }
 
     @Test
-    void setting_decidesWhereTheProgramDoesNot() {
+    void setting_decidesWhereTheTopologyDoesNot() {
         try (TopologyTestDriver driver = driver(BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class.getName())) {
             assertThat(persistent(driver))
                     .isEqualTo(Map.of(
@@ -91,7 +91,7 @@ final class DefaultStoresTest {
     }
 
     @Test
-    void suppliersOfTheProgram_areConfigured_andTheirStoresUsed() {
+    void customSuppliers_areConfigured_andTheirStoresUsed() {
         // given a table that fits two rows
         try (TopologyTestDriver driver = driver(Small.class.getName())) {
             TestInputTopic<String, String> in =

@@ -30,10 +30,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 
-/** Whatever comes and whatever happens, a distinct stream passes what a list of all that was passed lets through. */
+/** For any input and interruption, a distinct stream agrees with a model that remembers every forwarded record. */
 final class DistinctModelTest {
 
-    /** What records are told apart by, and where that is known. */
+    /** The way in which records are identified. */
     enum Kind {
         KEY,
         KEY_IN_MEMORY,
@@ -42,11 +42,11 @@ final class DistinctModelTest {
     }
 
     /**
-     * A program.
+     * The parameters of a topology.
      *
-     * @param extraMs how much longer than needed the store keeps what was passed on; negative: shorter, up to no late records at all
+     * @param extraMs retention beyond the minimum; a negative value shortens it, down to accepting no late records
      */
-    record Program(Kind kind, int windowMs, int extraMs, boolean cached) {
+    record TopologySpec(Kind kind, int windowMs, int extraMs, boolean cached) {
         int latenessMs() {
             return Math.max(0, windowMs + extraMs);
         }
@@ -78,13 +78,13 @@ final class DistinctModelTest {
     record Input(String key, String value, long timestamp, boolean commits, Interruption interruption) {}
 
     @Provide
-    Arbitrary<Program> programs() {
+    Arbitrary<TopologySpec> specs() {
         return Combinators.combine(
                         Arbitraries.of(Kind.class),
                         Arbitraries.integers().between(1, 15),
                         Arbitraries.integers().between(-20, 20),
                         Arbitraries.of(true, false))
-                .as(Program::new);
+                .as(TopologySpec::new);
     }
 
     @Provide
@@ -120,12 +120,12 @@ final class DistinctModelTest {
 
     @Property
     void recordsThatArePassed_areThoseOfTheModel(
-            @ForAll("programs") Program program, @ForAll("inputs") List<Input> inputs) throws IOException {
+            @ForAll("specs") TopologySpec spec, @ForAll("inputs") List<Input> inputs) throws IOException {
         Path directory = InMemoryTempDir.create();
         List<String> expected = new ArrayList<>();
         List<Input> passed = new ArrayList<>();
         List<String> seen = new ArrayList<>();
-        try (TopologyTestDriver driver = driver(program, directory)) {
+        try (TopologyTestDriver driver = driver(spec, directory)) {
             driver.commitByHand();
             for (Input input : inputs) {
                 if (input.interruption != null) {
@@ -135,9 +135,9 @@ final class DistinctModelTest {
                 headers.add("at", String.valueOf(expected.size()).getBytes(StandardCharsets.UTF_8));
                 driver.createInputTopic("in", new StringSerializer(), new StringSerializer())
                         .pipeInput(new TestRecord<>(input.key, input.value, headers, input.timestamp));
-                if (isPassed(program, passed, input)) {
+                if (isPassed(spec, passed, input)) {
                     passed.add(input);
-                    String key = program.kind == Kind.VALUE_AS_KEY ? input.value : input.key;
+                    String key = spec.kind == Kind.VALUE_AS_KEY ? input.value : input.key;
                     expected.add(shown(new TestRecord<>(key, input.value, headers, input.timestamp)));
                 }
                 if (input.commits) {
@@ -151,7 +151,7 @@ final class DistinctModelTest {
         } finally {
             TestDirectories.delete(directory);
         }
-        assertThat(seen).as("%s of %s", program, inputs).isEqualTo(expected);
+        assertThat(seen).as("%s of %s", spec, inputs).isEqualTo(expected);
     }
 
     private static String shown(TestRecord<String, String> row) {
@@ -159,23 +159,23 @@ final class DistinctModelTest {
                 + new String(row.headers().lastHeader("at").value(), StandardCharsets.UTF_8);
     }
 
-    private static boolean isPassed(Program program, List<Input> passed, Input input) {
-        String identity = program.identity(input.key, input.value);
+    private static boolean isPassed(TopologySpec spec, List<Input> passed, Input input) {
+        String identity = spec.identity(input.key, input.value);
         long newest = passed.stream().mapToLong(Input::timestamp).max().orElse(0);
         return identity != null
-                && input.timestamp >= newest - program.latenessMs()
+                && input.timestamp >= newest - spec.latenessMs()
                 && passed.stream()
-                        .noneMatch(other -> identity.equals(program.identity(other.key, other.value))
-                                && Math.abs(other.timestamp - input.timestamp) <= program.windowMs);
+                        .noneMatch(other -> identity.equals(spec.identity(other.key, other.value))
+                                && Math.abs(other.timestamp - input.timestamp) <= spec.windowMs);
     }
 
-    private static TopologyTestDriver driver(Program program, Path directory) {
+    private static TopologyTestDriver driver(TopologySpec spec, Path directory) {
         Properties settings = new Properties();
         settings.setProperty("application.id", "app");
         settings.setProperty("state.dir", directory.toString());
         settings.setProperty("default.key.serde", Serdes.StringSerde.class.getName());
         settings.setProperty("default.value.serde", Serdes.StringSerde.class.getName());
-        settings.setProperty("statestore.cache.max.bytes", program.cached ? "10485760" : "0");
-        return new TopologyTestDriver(program.builder().build(), settings, Instant.EPOCH);
+        settings.setProperty("statestore.cache.max.bytes", spec.cached ? "10485760" : "0");
+        return new TopologyTestDriver(spec.builder().build(), settings, Instant.EPOCH);
     }
 }

@@ -270,7 +270,7 @@ final class DistinctTest {
     }
 
     @Test
-    void program_isDescribedWithItsNames() {
+    void topology_isDescribedWithItsNames() {
         StreamsBuilder builder = new StreamsBuilder();
         KStream<String, String> stream = builder.stream("in");
         stream.distinct(TEN_MS).to("out");

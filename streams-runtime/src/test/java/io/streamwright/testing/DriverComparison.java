@@ -31,11 +31,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * Runs one program in this library's driver and in that of Kafka Streams.
- *
- * <p>Owner: one test.
- */
+/** Runs one topology in this library's driver and in that of Kafka Streams. */
 final class DriverComparison {
     /** The keys that the versioned fixtures use. */
     private static final List<String> VERSIONED_KEYS =
@@ -65,18 +61,18 @@ final class DriverComparison {
     private String format = "DEFAULT";
     private boolean evictsAndCrashes;
 
-    /** For a program of {@link Topologies}. */
-    DriverComparison(String program, Path directory, String cacheBytes, String optimization) {
-        this.ours = Topologies.all().get(program);
-        this.theirs = KafkaTopologies.all().get(program);
+    /** For a fixture of {@link Topologies}. */
+    DriverComparison(String topology, Path directory, String cacheBytes, String optimization) {
+        this.ours = Topologies.all().get(topology);
+        this.theirs = KafkaTopologies.all().get(topology);
         this.directory = directory;
         this.cacheBytes = cacheBytes;
         this.optimization = optimization;
-        this.isOfStreamJoins = StreamJoinTopologies.all().containsKey(program);
-        this.isExact = !UNMATCHED.contains(program);
+        this.isOfStreamJoins = StreamJoinTopologies.all().containsKey(topology);
+        this.isExact = !UNMATCHED.contains(topology);
     }
 
-    /** For a program that is written twice. */
+    /** For a topology given once for each library. */
     DriverComparison(
             Consumer<StreamsBuilder> ours,
             Consumer<org.apache.kafka.streams.StreamsBuilder> theirs,
@@ -320,7 +316,7 @@ final class DriverComparison {
 
     private static long lastTimestamp(List<ProducerRecord<String, String>> input) { return input.stream().mapToLong(ProducerRecord::timestamp).max().orElse(0); }
 
-/** What waits in a join for a match has types of its own in each library; its changelog is the same. */
+/** Omits the stores of unmatched records, whose types differ between the libraries. Their changelogs are compared. */
     private static List<String> storesOf(Map<String, ?> stores) {
         return stores.keySet().stream()
                 .filter(name -> !name.contains("OUTERSHARED") && !name.contains("-shared-join-"))
@@ -345,7 +341,7 @@ final class DriverComparison {
         return settings;
     }
 
-    /** What a test sees of a program, in text. Owner: the comparison. */
+    /** The observable results of a run, as text. */
     static final class Seen {
         /** The changelog of a foreign-key join's subscriptions: only one library keeps the headers of the rows that subscribed. */
         private static final Pattern SUBSCRIPTIONS =
@@ -361,7 +357,7 @@ final class DriverComparison {
         final List<String> refused = new ArrayList<>();
         private final Set<String> changelogsOfVersions = new HashSet<>();
         private final boolean isExact;
-        /** Whether both libraries keep the headers of what waits in joins. */
+        /** Whether both libraries keep the headers of records buffered in joins. */
         private final boolean hasHeaders;
 
         Seen() {
@@ -413,7 +409,7 @@ final class DriverComparison {
             }
         }
 
-        /** The offset of the input record, behind its timestamp: here, ends of transactions take offsets as well. */
+        /** Clears the input offset, which differs because transaction markers take offsets here. */
         private static byte[] withoutOffset(byte[] waiting) {
             return ByteBuffer.wrap(waiting.clone()).putLong(Long.BYTES, 0).array();
         }
@@ -443,7 +439,7 @@ final class DriverComparison {
                     .put(text(key), subscription ? "subscription" : text.toString());
         }
 
-        /** Looks for all versions of a store, which does not say what it has. */
+        /** Probes every key and time, because a versioned store cannot be scanned. */
         void stored(String store, BiFunction<Object, Long, Object> versions, long lastTimestamp) {
             for (String key : VERSIONED_KEYS) {
                 for (long time = 0; time <= lastTimestamp + 1; time++) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever a test sees of a program in the driver of Kafka Streams, it sees here. */
+/** Every fixture has the same output, changelogs and stores here as in the test driver of Kafka Streams. */
 @Tag("slow")
 final class DriverDifferentialTest {
     private static final int RECORDS = 60;
@@ -52,8 +52,8 @@ final class DriverDifferentialTest {
             "cogroup of streams that share a change of keys");
 
     /**
-     * Programs that take a table's store for one without headers; that bound by bytes what waits, which has headers there; and that give
-     * the stores of joins, whose changelogs have headers there in either case.
+     * Topologies that read a table's store as one without headers, that limit a buffer by bytes (Kafka Streams counts
+     * headers), or that supply join stores (whose changelogs always have headers in Kafka Streams).
      */
     private static final Set<String> LEFT_OUT_WITH_HEADERS = Set.of(
             "global tables in stores",
@@ -75,62 +75,62 @@ final class DriverDifferentialTest {
     @TempDir(factory = InMemoryTempDir.class)
     private Path directory;
 
-    static Stream<String> programs() {
+    static Stream<String> topologies() {
         return Topologies.all().keySet().stream().filter(name -> !LEFT_OUT.contains(name));
     }
 
     /** With caching off, each first aggregate has an old value there, which was never added to a group. */
-    static Stream<String> programsWithoutCaching() {
-        return programs().filter(name -> !name.equals("grouped table of a cogroup"));
+    static Stream<String> topologiesWithoutCaching() {
+        return topologies().filter(name -> !name.equals("grouped table of a cogroup"));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programsWithoutCaching")
-    void programWithoutCaching_isSeenAsInKafkaStreams(String program) {
-        compare(program, "0", "none");
+    @MethodSource("topologiesWithoutCaching")
+    void topologyWithoutCaching_behavesAsInKafkaStreams(String topology) {
+        compare(topology, "0", "none");
     }
 
     /**
-     * With caching on, tables that one record changes meet at other rows here (docs/porting.md says why), and the cache of Kafka
-     * Streams shows windows that its store has let go: so stores below suppressions are not compared.
+     * With caching on, tables that one record changes meet at other rows here (docs/porting.md says why), and the cache
+     * of Kafka Streams shows windows that its store has expired: so stores below suppressions are not compared.
      */
-    static Stream<String> programsWithCaching() {
+    static Stream<String> topologiesWithCaching() {
         Set<String> windowed = new HashSet<>(WindowTopologies.all().keySet());
         CogroupTopologies.all().keySet().stream()
                 .filter(name -> name.contains("windowed"))
                 .forEach(windowed::add);
-        return programs().filter(name -> !name.equals("table join of one stream") && !windowed.contains(name));
+        return topologies().filter(name -> !name.equals("table join of one stream") && !windowed.contains(name));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programsWithCaching")
-    void programWithCaching_isSeenAsInKafkaStreams(String program) {
-        compare(program, "10485760", "none");
+    @MethodSource("topologiesWithCaching")
+    void topologyWithCaching_behavesAsInKafkaStreams(String topology) {
+        compare(topology, "10485760", "none");
     }
 
-    static Stream<String> programsWithHeaders() {
-        return programsWithoutCaching().filter(name -> !LEFT_OUT_WITH_HEADERS.contains(name));
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("programsWithHeaders")
-    void programWithoutCachingInStoresWithHeaders_isSeenAsInKafkaStreams(String program) {
-        compare(new DriverComparison(program, directory, "0", "none").withHeaders(), program);
-    }
-
-    static Stream<String> programsWithHeadersAndCaching() {
-        return programsWithCaching().filter(name -> !LEFT_OUT_WITH_HEADERS.contains(name));
+    static Stream<String> topologiesWithHeaders() {
+        return topologiesWithoutCaching().filter(name -> !LEFT_OUT_WITH_HEADERS.contains(name));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programsWithHeadersAndCaching")
-    void programWithCachingInStoresWithHeaders_isSeenAsInKafkaStreams(String program) {
-        compare(new DriverComparison(program, directory, "10485760", "none").withHeaders(), program);
+    @MethodSource("topologiesWithHeaders")
+    void topologyWithoutCachingInStoresWithHeaders_behavesAsInKafkaStreams(String topology) {
+        compare(new DriverComparison(topology, directory, "0", "none").withHeaders(), topology);
+    }
+
+    static Stream<String> topologiesWithHeadersAndCaching() {
+        return topologiesWithCaching().filter(name -> !LEFT_OUT_WITH_HEADERS.contains(name));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("topologiesWithHeadersAndCaching")
+    void topologyWithCachingInStoresWithHeaders_behavesAsInKafkaStreams(String topology) {
+        compare(new DriverComparison(topology, directory, "10485760", "none").withHeaders(), topology);
     }
 
     /** Topologies with state, all of it logged: a store without a changelog does lose changes in a crash. */
-    static Stream<String> programsWithChangelogs() {
-        return programsWithoutCaching().filter(name -> {
+    static Stream<String> topologiesWithChangelogs() {
+        return topologiesWithoutCaching().filter(name -> {
             StreamsBuilder builder = new StreamsBuilder();
             Topologies.all().get(name).accept(builder);
             Collection<StoreNode> stores =
@@ -141,9 +141,9 @@ final class DriverDifferentialTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programsWithChangelogs")
-    void evictionAndACrashBeforeWriteBehind_changeNothing(String program) {
-        compare(new DriverComparison(program, directory, "0", "none").withEvictionAndCrash(), program);
+    @MethodSource("topologiesWithChangelogs")
+    void evictionAndACrashBeforeWriteBehind_changeNothing(String topology) {
+        compare(new DriverComparison(topology, directory, "0", "none").withEvictionAndCrash(), topology);
     }
 
     static Stream<String> streamJoins() {
@@ -152,30 +152,30 @@ final class DriverDifferentialTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("streamJoins")
-    void optimizedStreamJoin_isSeenAsInKafkaStreams(String program) {
-        compare(program, "0", "all");
+    void optimizedStreamJoin_behavesAsInKafkaStreams(String topology) {
+        compare(topology, "0", "all");
     }
 
-    private void compare(String program, String cacheBytes, String optimization) {
-        compare(new DriverComparison(program, directory, cacheBytes, optimization), program);
+    private void compare(String topology, String cacheBytes, String optimization) {
+        compare(new DriverComparison(topology, directory, cacheBytes, optimization), topology);
     }
 
-    private static void compare(DriverComparison comparison, String program) {
+    private static void compare(DriverComparison comparison, String topology) {
         // given
-        List<ProducerRecord<String, String>> input = input(program);
+        List<ProducerRecord<String, String>> input = input(topology);
         Seen expected = comparison.theirs(input);
         // when
         Seen seen = comparison.ours(input);
         // then
-        if (program.equals("versioned table joins in stores")) {
+        if (topology.equals("versioned table joins in stores")) {
             // An update that reaches both sides of a join has its result twice in Kafka Streams.
             expected.records.compute(
                     "out2", (topic, records) -> records.stream().distinct().toList());
         }
         assertThat(seen.records).isEqualTo(expected.records);
         assertThat(seen.changelogs).isEqualTo(expected.changelogs);
-        if (!comparison.isCached() || !SuppressTopologies.all().containsKey(program)) {
-            if (RETAINING_WINDOWS.contains(program)) {
+        if (!comparison.isCached() || !SuppressTopologies.all().containsKey(topology)) {
+            if (RETAINING_WINDOWS.contains(topology)) {
                 expected.stores.forEach(
                         (store, rows) -> seen.stores.get(store).keySet().retainAll(rows.keySet()));
             }
@@ -185,16 +185,18 @@ final class DriverDifferentialTest {
     }
 
     /**
-     * Few keys, some missing; tombstones; records out of order; headers, but for sessions, whose updates have them in the other library with
-     * caching alone; topics that not every program reads. For joins of streams, a record without a key is never the newest, as it moves
-     * their time in Kafka Streams alone; and in the end time moves on, so that nothing waits any more.
+     * Generates input with few keys, null keys, tombstones, disorder and topics that not every topology reads. Sessions
+     * get no headers, because Kafka Streams forwards them only with caching.
+     *
+     * <p>For stream joins, a record without a key is never the newest, because it advances time only in Kafka Streams.
+     * The last records close all their windows.
      */
-    private static List<ProducerRecord<String, String>> input(String program) {
-        boolean ofStreamJoins = StreamJoinTopologies.all().containsKey(program);
-        int lateMs = IN_ORDER.contains(program) ? 1 : 50;
-        boolean withHeaders = !SessionTopologies.all().containsKey(program)
-                && !program.equals("suppressed sessions")
-                && !program.startsWith("windowed cogroup in sessions");
+    private static List<ProducerRecord<String, String>> input(String topology) {
+        boolean ofStreamJoins = StreamJoinTopologies.all().containsKey(topology);
+        int lateMs = IN_ORDER.contains(topology) ? 1 : 50;
+        boolean withHeaders = !SessionTopologies.all().containsKey(topology)
+                && !topology.equals("suppressed sessions")
+                && !topology.startsWith("windowed cogroup in sessions");
         Random random = new Random(SEED);
         List<ProducerRecord<String, String>> records = new ArrayList<>();
         for (int index = 0; index < RECORDS; index++) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a test can do to an application's transactions. */
+/** The driver's commit, abort, crash and fault controls. */
 final class DriverTransactionsTest {
     @TempDir
     private Path directory;
@@ -128,7 +128,7 @@ final class DriverTransactionsTest {
     }
 
     @Test
-    void abort_takesBackStoresOutputsAndProcessors_andRecordsAreProcessedAgain() {
+    void abort_rollsBackStoresOutputsAndProcessors_andRecordsAreProcessedAgain() {
         // given
         List<String> calls = new ArrayList<>();
         Topology topology = new Topology();
@@ -201,7 +201,7 @@ final class DriverTransactionsTest {
             assertThatThrownBy(driver::commit).isInstanceOf(IllegalStateException.class);
             assertThatThrownBy(driver::abort).isInstanceOf(IllegalStateException.class);
             assertThatThrownBy(driver::crash).isInstanceOf(IllegalStateException.class);
-            // and the log goes on without the application
+            // and the log stays available while the application is down
             input(driver).pipeInput("k", "c");
             driver.advanceWallClockTime(Duration.ofDays(1));
             // when
@@ -302,7 +302,7 @@ final class DriverTransactionsTest {
     }
 
     @Test
-    void answerThatIsHeldBack_isGivenUp_andTheCommitFound() {
+    void responseThatIsHeldBack_isGivenUp_andTheCommitFound() {
         try (TopologyTestDriver driver = driver(counts(true))) {
             // given
             Fault held = driver.faults().at(LogCall.COMMIT).afterItTookEffect().hold();
@@ -319,7 +319,7 @@ final class DriverTransactionsTest {
     }
 
     @Test
-    void faultWithoutARemedy_surfaces_andTheApplicationGoesOnWhenItIsGone() {
+    void faultWithoutARemedy_surfaces_andTheApplicationContinuesWhenItIsGone() {
         try (TopologyTestDriver driver = driver(counts(true))) {
             // given
             driver.faults().at(LogCall.COMMIT).always().fail(() -> new TransactionAbortableException("never"));

@@ -30,7 +30,7 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/** Records without a key or a value in every join: what has no result is counted, and said with its place on the log. */
+/** Every join counts the records that it drops for a null key or value, and logs their positions. */
 final class DroppedByJoinsTest {
     private static final Serde<String> TEXT = Serdes.String();
     private static final ValueJoiner<String, String, String> BOTH = (left, right) -> left + "+" + right;
@@ -43,26 +43,26 @@ final class DroppedByJoinsTest {
     }
 
     static Stream<Arguments> joins() {
-        String alone = "null=n+null";
+        String unmatched = "null=n+null";
         return Stream.of(
                 join("table, inner", (builder, in) -> in.join(table(builder), BOTH), 2),
-                join("table, left", (builder, in) -> in.leftJoin(table(builder), BOTH), 1, alone),
+                join("table, left", (builder, in) -> in.leftJoin(table(builder), BOTH), 1, unmatched),
                 join(
                         "table, left, key taken away",
                         (builder, in) ->
                                 in.<String>selectKey((key, value) -> null).leftJoin(table(builder), BOTH),
                         1,
-                        alone,
+                        unmatched,
                         "null=v+null"),
                 join("global table, inner", (builder, in) -> in.join(global(builder), (key, value) -> key, BOTH), 2),
                 join(
                         "global table, left",
                         (builder, in) -> in.leftJoin(global(builder), (key, value) -> key, BOTH),
                         1,
-                        alone),
+                        unmatched),
                 join("stream, inner", (builder, in) -> in.join(other(builder), BOTH, WINDOWS, joined()), 2),
-                join("stream, left", (builder, in) -> in.leftJoin(other(builder), BOTH, WINDOWS, joined()), 1, alone),
-                join("stream, outer", (builder, in) -> in.outerJoin(other(builder), BOTH, WINDOWS, joined()), 1, alone),
+                join("stream, left", (builder, in) -> in.leftJoin(other(builder), BOTH, WINDOWS, joined()), 1, unmatched),
+                join("stream, outer", (builder, in) -> in.outerJoin(other(builder), BOTH, WINDOWS, joined()), 1, unmatched),
                 join("stream, right of left", (builder, in) -> other(builder).leftJoin(in, BOTH, WINDOWS, joined()), 2),
                 join(
                         "stream, right of outer",
@@ -113,7 +113,7 @@ final class DroppedByJoinsTest {
                     .readKeyValuesToList()
                     .stream()
                     .map(record -> record.key + "=" + record.value)
-                    .filter(record -> !record.startsWith("k=")) // of the proper record, if it is alone at once
+                    .filter(record -> !record.startsWith("k=")) // the valid record's unmatched result, if it is emitted at once
                     .toList();
             assertThat(written).isEqualTo(results);
             assertThat(droppedRecords(driver)).isEqualTo(dropped);
@@ -139,7 +139,6 @@ final class DroppedByJoinsTest {
                         + " filter such records out or complete them upstream");
     }
 
-    /** Owner: the test. */
     private static final class KeepingLogger extends LegacyAbstractLogger {
         private static final long serialVersionUID = 1L;
         private final transient List<String> lines = new ArrayList<>();

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What stores of the DSL keep: as the settings say, as suppliers say, and as in Kafka Streams. */
+/** The format of DSL stores follows the settings and suppliers, as in Kafka Streams. */
 final class DslStoreFormatTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration SIZE = Duration.ofMillis(20);
@@ -53,7 +53,7 @@ final class DslStoreFormatTest {
     private Path directory;
 
     /** Three kinds of stores, with a serde that keeps something in headers where there are such. */
-    private static void program(
+    private static void topology(
             StreamsBuilder builder,
             Materialized<String, String, KeyValueStore<Bytes, byte[]>> rows,
             Materialized<String, String, WindowStore<Bytes, byte[]>> windows,
@@ -80,7 +80,7 @@ final class DslStoreFormatTest {
                 .to("out3");
     }
 
-    private static void program(
+    private static void topology(
             org.apache.kafka.streams.StreamsBuilder builder,
             org.apache.kafka.streams.kstream.Materialized<
                             String, String, org.apache.kafka.streams.state.KeyValueStore<Bytes, byte[]>>
@@ -114,7 +114,7 @@ final class DslStoreFormatTest {
     }
 
     private static void givenStores(StreamsBuilder builder) {
-        program(
+        topology(
                 builder,
                 Materialized.as(Stores.persistentTimestampedKeyValueStoreWithHeaders("rows")),
                 Materialized.as(Stores.persistentTimestampedWindowStoreWithHeaders("windows", HOUR, SIZE, false)),
@@ -122,7 +122,7 @@ final class DslStoreFormatTest {
     }
 
     private static void givenStores(org.apache.kafka.streams.StreamsBuilder builder) {
-        program(
+        topology(
                 builder,
                 org.apache.kafka.streams.kstream.Materialized.as(
                         org.apache.kafka.streams.state.Stores.persistentTimestampedKeyValueStoreWithHeaders("rows")),
@@ -135,7 +135,7 @@ final class DslStoreFormatTest {
 
     private static void inMemory(StreamsBuilder builder) {
         Materialized.StoreType type = Materialized.StoreType.IN_MEMORY;
-        program(
+        topology(
                 builder,
                 Materialized.<String, String, KeyValueStore<Bytes, byte[]>>as("rows")
                         .withStoreType(type),
@@ -147,7 +147,7 @@ final class DslStoreFormatTest {
 
     private static void inMemory(org.apache.kafka.streams.StreamsBuilder builder) {
         var type = org.apache.kafka.streams.kstream.Materialized.StoreType.IN_MEMORY;
-        program(
+        topology(
                 builder,
                 org.apache.kafka.streams.kstream.Materialized
                         .<String, String, org.apache.kafka.streams.state.KeyValueStore<Bytes, byte[]>>as("rows")
@@ -212,7 +212,7 @@ final class DslStoreFormatTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"DEFAULT", "headers"})
-    void suppliersOfTheProgram_areToldTheFormatAsInKafkaStreams(String format) {
+    void customSuppliers_areToldTheFormatAsInKafkaStreams(String format) {
         // given
         Map<String, String> ours = new TreeMap<>();
         Map<String, String> theirs = new TreeMap<>();
@@ -236,17 +236,17 @@ final class DslStoreFormatTest {
             }
         };
         org.apache.kafka.streams.StreamsBuilder theirBuilder = new org.apache.kafka.streams.StreamsBuilder();
-        kafkaProgram(theirBuilder, theirs);
+        kafkaTopology(theirBuilder, theirs);
         // when
         Properties settings = settings(format);
-        new TopologyTestDriver(ourProgram(suppliers).build(), settings).close();
+        new TopologyTestDriver(ourTopology(suppliers).build(), settings).close();
         new org.apache.kafka.streams.TopologyTestDriver(theirBuilder.build(), settings).close();
         // then
         assertThat(ours).isEqualTo(theirs).hasSize(5);
         assertThat(theirs.get("windows")).startsWith(format.equals("headers") ? "HEADERS" : "TIMESTAMPED");
     }
 
-    private static StreamsBuilder ourProgram(DslStoreSuppliers suppliers) {
+    private static StreamsBuilder ourTopology(DslStoreSuppliers suppliers) {
         StreamsBuilder builder = new StreamsBuilder();
         builder.table(
                         "in1",
@@ -274,7 +274,7 @@ final class DslStoreFormatTest {
         return builder;
     }
 
-    private static void kafkaProgram(org.apache.kafka.streams.StreamsBuilder builder, Map<String, String> told) {
+    private static void kafkaTopology(org.apache.kafka.streams.StreamsBuilder builder, Map<String, String> told) {
         var rocksDb = new org.apache.kafka.streams.state.BuiltInDslStoreSuppliers.RocksDBDslStoreSuppliers();
         var suppliers = new org.apache.kafka.streams.state.DslStoreSuppliers() {
             @Override

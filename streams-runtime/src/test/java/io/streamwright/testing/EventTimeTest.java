@@ -135,11 +135,11 @@ class EventTimeTest {
         pipe("b", NOW_MS);
 
         assertThat(drops("late")).as("processed twice").isEqualTo(2);
-        assertThat(topic("late").readRecordsToList()).singleElement().satisfies(letter -> {
-            assertThat(letter.value()).isEqualTo("b");
-            assertThat(letter.timestamp()).isEqualTo(NOW_MS);
+        assertThat(topic("late").readRecordsToList()).singleElement().satisfies(deadLetter -> {
+            assertThat(deadLetter.value()).isEqualTo("b");
+            assertThat(deadLetter.timestamp()).isEqualTo(NOW_MS);
             assertThat(new String(
-                            letter.headers()
+                            deadLetter.headers()
                                     .lastHeader("__streams.errors.message")
                                     .value(),
                             UTF_8))

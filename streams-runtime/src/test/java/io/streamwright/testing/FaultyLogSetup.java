@@ -21,11 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * A log in memory with one topic, open once as it is and once through a {@link FaultyLog}.
- *
- * <p>Owner: the test.
- */
+/** A log in memory with one topic, open once as it is and once through a {@link FaultyLog}. */
 final class FaultyLogSetup implements AutoCloseable {
     static final TopicPartition P0 = new TopicPartition("words", 0);
     static final Duration LONG = Duration.ofSeconds(20);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which calls faults strike, how often, and what they do to them. */
+/** The selection, frequency and effects of injected faults. */
 class FaultyLogTest {
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
@@ -248,7 +248,7 @@ class FaultyLogTest {
     // ---- holding and waiting
 
     @Test
-    void clear_letsHeldCallsGoOn_andForgetsEverything() throws InterruptedException {
+    void clear_letsHeldCallsContinue_andForgetsEverything() throws InterruptedException {
         // given
         Fault held = faults.at(LogCall.TOPIC_NAMES).always().hold();
         CompletableFuture<Set<String>> names = new CompletableFuture<>();

@@ -164,7 +164,7 @@ class FaultyWriterTest {
     }
 
     @Test
-    void commitWhoseAnswerIsLost_tookEffect_andItsWriterIsDone() {
+    void commitWhoseResponseIsLost_tookEffect_andItsWriterIsDone() {
         // given
         TransactionalWriter writer = setup.writing("w", "first");
         faults.at(LogCall.COMMIT).afterItTookEffect().fail(() -> new TimeoutException("struck"));
@@ -191,7 +191,7 @@ class FaultyWriterTest {
     }
 
     @Test
-    void commitWhoseAnswerIsHeld_keepsItsWriterWaiting_andNobodyElse() throws InterruptedException {
+    void commitWhoseResponseIsHeld_keepsItsWriterWaiting_andNobodyElse() throws InterruptedException {
         // given
         TransactionalWriter writer = setup.writing("w", "first");
         Fault held = faults.at(LogCall.COMMIT).ofWriter("w").afterItTookEffect().hold();
@@ -213,7 +213,7 @@ class FaultyWriterTest {
     }
 
     @Test
-    void commitWhoseAnswerIsHeldAndLost_failsWhenItIsReleased() throws InterruptedException {
+    void commitWhoseResponseIsHeldAndLost_failsWhenItIsReleased() throws InterruptedException {
         TransactionalWriter writer = setup.writing("w", "first");
         Fault held = faults.at(LogCall.COMMIT).afterItTookEffect().holdThenFail(() -> new NetworkException("struck"));
         CompletableFuture<CommitResult> commit = writer.commit();
@@ -239,7 +239,7 @@ class FaultyWriterTest {
     }
 
     @Test
-    void abortWhoseAnswerIsLost_tookEffect_andIsRepeated() {
+    void abortWhoseResponseIsLost_tookEffect_andIsRepeated() {
         TransactionalWriter writer = setup.writing("w", "first");
         faults.at(LogCall.ABORT).afterItTookEffect().fail(() -> new TimeoutException("struck"));
         assertThatThrownBy(() -> get(writer.abort())).isInstanceOf(TimeoutException.class);
@@ -251,7 +251,7 @@ class FaultyWriterTest {
     }
 
     @Test
-    void abortWhoseAnswerIsHeld_completesWhenItIsReleased() throws InterruptedException {
+    void abortWhoseResponseIsHeld_completesWhenItIsReleased() throws InterruptedException {
         TransactionalWriter writer = setup.writing("w", "first");
         Fault held = faults.at(LogCall.ABORT).afterItTookEffect().hold();
         CompletableFuture<Void> abort = writer.abort();

@@ -34,15 +34,16 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Foreign-key joins write what they write in Kafka Streams, whatever comes in: foreign keys that change, none, deletions on both sides,
- * any order of times. What docs/porting.md says of foreign-key joins is taken into account, record by record.
+ * Foreign-key joins write the same records as in Kafka Streams, for changing and null foreign keys, tombstones and
+ * disorder. The differences in docs/porting.md are accounted for, record by record.
  *
- * <p>The long run is {@code mvn test -pl streams-runtime -am -Dtest=ForeignKeyJoinDifferentialTest -Djqwik.tries.default=1000}.
+ * <p>The long run is {@code mvn test -pl streams-runtime -am -Dtest=ForeignKeyJoinDifferentialTest
+ * -Djqwik.tries.default=1000}.
  */
 @Tag("slow")
 final class ForeignKeyJoinDifferentialTest {
 
-    /** What the tables of a join are. */
+    /** The kinds of table that are joined. */
     private enum Shape {
         PLAIN,
         FILTERED_LEFT,
@@ -129,7 +130,7 @@ final class ForeignKeyJoinDifferentialTest {
         assertSameTables(Type.LEFT, shape, "10485760", steps, batchSizes);
     }
 
-    /** Updates and answers overtake each other, as no commit lies between the updates of both tables. */
+    /** Updates and responses overtake each other, as no commit lies between the updates of both tables. */
     @Property
     void innerJoinOfUpdatesUnderWay_endsAsInKafkaStreams(
             @ForAll("crowded") List<Step> steps, @ForAll("batchSizes") List<Integer> batchSizes, @ForAll Shape shape) {
@@ -225,7 +226,7 @@ final class ForeignKeyJoinDifferentialTest {
         });
     }
 
-    /** What is expected of a step after what Kafka Streams does. Owner: one try. */
+    /** Derives a step's expected results from those of Kafka Streams. */
     private static final class Expectation {
         private final Type type;
         private final Shape shape;

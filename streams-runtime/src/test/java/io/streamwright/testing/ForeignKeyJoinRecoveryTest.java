@@ -33,14 +33,14 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Foreign-key joins of several partitions end as in a run without interruption, whatever is aborted, crashes and is lost on the way,
- * and whatever is under way between the tables meanwhile.
+ * Aborts, crashes and lost state do not change the final results of partitioned foreign-key joins, even with
+ * subscriptions in flight.
  */
 @Tag("slow")
 final class ForeignKeyJoinRecoveryTest {
     private static final Map<String, Integer> PARTITIONS = Map.of("left", 3, "right", 2);
 
-    /** What happens between two updates. */
+    /** An event between two updates. */
     private enum Event {
         NOTHING,
         COMMIT,

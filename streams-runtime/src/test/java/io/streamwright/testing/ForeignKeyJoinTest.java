@@ -176,7 +176,10 @@ final class ForeignKeyJoinTest {
         }
     }
 
-    /** The deletion of the right row is answered to a row that has changed; the changed row has asked for an answer only if there is one. */
+    /**
+     * The response to the right row's deletion reaches a left row that has changed, and whose new subscription asks for
+     * a response only on a match.
+     */
     @Test
     void rightRowDeletedWhileTheLeftOneChanges_leavesNoResultBehind() {
         try (TopologyTestDriver driver = driver(inner())) {
@@ -193,7 +196,10 @@ final class ForeignKeyJoinTest {
         }
     }
 
-    /** The answer to the deletion comes when the row is there again; as it is new, it has asked for an answer only if there is one. */
+    /**
+     * The response to the deletion arrives after the row was reinserted, with a subscription that asks for a response
+     * only on a match.
+     */
     @ParameterizedTest(name = "then {0}")
     @ValueSource(strings = {"f9:y", "-:y"})
     void leftRowThatComesBackUnmatched_leavesNoResultBehind(String value) {
@@ -211,7 +217,7 @@ final class ForeignKeyJoinTest {
         }
     }
 
-    /** The row without a foreign key is answered when it is gone; its deletion asks nothing, as it referred to nothing. */
+    /** The response for a row without a foreign key arrives after its deletion, which sends no subscription. */
     @Test
     void leftRowThatRefersToNothingAndIsDeleted_leavesNoResultBehind() {
         try (TopologyTestDriver driver = driver(inner())) {
@@ -228,7 +234,7 @@ final class ForeignKeyJoinTest {
         }
     }
 
-    /** The time of a row that a suppression passed on before is not known while another update of it waits. */
+    /** The time of a row that a suppression emitted before is not known while another update of it waits. */
     @Test
     void rowOfASuppressedTable_asksAgainWithoutATimeOfItsOwn() {
         // given
@@ -255,9 +261,9 @@ final class ForeignKeyJoinTest {
         }
     }
 
-    /** A default extractor is made for the program's topics, and not for what is between the tables. */
+    /** The default extractor applies to user topics, not to the join's internal topics. */
     @Test
-    void defaultTimestampExtractor_isAskedAboutTheProgramsTopicsAlone() {
+    void defaultTimestampExtractor_isAskedAboutUserTopicsOnly() {
         try (TopologyTestDriver driver = driver(inner(), Map.of(), settings -> {
             settings.put(StreamsConfig.DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_CONFIG, TextsOnly.class);
             return settings;
@@ -267,7 +273,7 @@ final class ForeignKeyJoinTest {
         }
     }
 
-    /** Refuses what is no text. */
+    /** Rejects values that are not strings. */
     public static final class TextsOnly implements TimestampExtractor {
         /** Made by the settings. */
         public TextsOnly() {}

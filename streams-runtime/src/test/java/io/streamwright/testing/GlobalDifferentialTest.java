@@ -31,8 +31,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Joins with global tables, and global stores, do what they do in Kafka Streams, whatever comes in: few keys, none, deletions, any order
- * of times, headers. What strikes the application in between changes nothing.
+ * Joins with global tables, and global stores, behave as in Kafka Streams for null keys, tombstones, disorder and
+ * headers, even when interrupted.
  *
  * <p>The long run is {@code mvn test -pl streams-runtime -Dtest=GlobalDifferentialTest -Djqwik.tries.default=1000}.
  */
@@ -74,8 +74,8 @@ final class GlobalDifferentialTest {
         assertSame("global stores", records);
     }
 
-    private void assertSame(String program, List<ProducerRecord<String, String>> records) {
-        DriverComparison comparison = new DriverComparison(program, directory, NO_CACHE, "none");
+    private void assertSame(String topology, List<ProducerRecord<String, String>> records) {
+        DriverComparison comparison = new DriverComparison(topology, directory, NO_CACHE, "none");
         Seen expected = comparison.theirs(records);
         Seen seen = comparison.ours(records);
         assertThat(seen.records).isEqualTo(expected.records);
@@ -84,7 +84,7 @@ final class GlobalDifferentialTest {
         assertThat(seen.refused).isEqualTo(expected.refused);
     }
 
-    /** What strikes an application before a record is committed. */
+    /** A fault before a record is committed. */
     enum Blow {
         NONE,
         ABORT,
@@ -113,19 +113,19 @@ final class GlobalDifferentialTest {
         assertSameWhatever("global stores", records, blows);
     }
 
-    private void assertSameWhatever(String program, List<ProducerRecord<String, String>> records, List<Blow> blows)
+    private void assertSameWhatever(String topology, List<ProducerRecord<String, String>> records, List<Blow> blows)
             throws IOException {
         List<ProducerRecord<String, String>> read = records.stream()
                 .filter(record ->
-                        program.equals("global stores") || !record.topic().equals("in3"))
+                        topology.equals("global stores") || !record.topic().equals("in3"))
                 .toList();
-        assertThat(run(program, read, blows)).isEqualTo(run(program, read, List.of(Blow.NONE)));
+        assertThat(run(topology, read, blows)).isEqualTo(run(topology, read, List.of(Blow.NONE)));
     }
 
-    private List<String> run(String program, List<ProducerRecord<String, String>> records, List<Blow> blows)
+    private List<String> run(String topology, List<ProducerRecord<String, String>> records, List<Blow> blows)
             throws IOException {
         StreamsBuilder builder = new StreamsBuilder();
-        Topologies.all().get(program).accept(builder);
+        Topologies.all().get(topology).accept(builder);
         List<String> seen = new ArrayList<>();
         try (TopologyTestDriver driver = new TopologyTestDriver(builder.build(), settings(), Instant.EPOCH)) {
             driver.commitByHand();

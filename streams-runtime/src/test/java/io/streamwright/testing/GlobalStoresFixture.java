@@ -23,7 +23,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Drivers with a global store, and what their tests look at. Owner: one test. */
+/** Drivers with a global store, and what their tests look at. */
 abstract class GlobalStoresFixture {
     @TempDir
     Path directory;

@@ -67,7 +67,7 @@ final class GlobalStoresTest extends GlobalStoresFixture {
     }
 
     @Test
-    void whatATestPutsIntoAGlobalStore_isFoundByTasks_andTakenBackByAbort() {
+    void whatATestPutsIntoAGlobalStore_isFoundByTasks_andRolledBackByAbort() {
         try (TopologyTestDriver driver = driver(join())) {
             driver.<String, String>getKeyValueStore("rows").put("k", "put");
             pipe(driver, "in", "x", "k");

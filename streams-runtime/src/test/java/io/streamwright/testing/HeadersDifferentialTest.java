@@ -29,11 +29,11 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** Whatever is done with a store with headers, it holds, returns and logs what it does in Kafka Streams. */
+/** Stores with headers hold, return and log the same data as in Kafka Streams. */
 @Tag("slow")
 final class HeadersDifferentialTest {
 
-    /** What is done; its time is counted from where its place in the input says, so that many are out of order. */
+    /** An operation. Its time is relative to its position in the input, so that many are out of order. */
     record Step(String verb, int key, String value, int time, List<String> headers) {}
 
     @Provide

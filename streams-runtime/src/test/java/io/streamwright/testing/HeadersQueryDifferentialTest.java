@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stores with headers answer every question as those of Kafka Streams do: with headers, and without. */
+/** Stores with headers return the same query results as those of Kafka Streams, with and without headers. */
 final class HeadersQueryDifferentialTest {
     private static final Instant FROM = Instant.ofEpochMilli(0);
     private static final Instant TO = Instant.ofEpochMilli(30);
@@ -107,11 +107,11 @@ final class HeadersQueryDifferentialTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rows", "windows", "sessions"})
-    void storeAnswersEveryQuestionAsInKafkaStreams(String kind) {
+    void assertSameResultsAsKafkaStreams(String kind) {
         StreamsBuilder builder = new StreamsBuilder();
         org.apache.kafka.streams.StreamsBuilder theirBuilder = new org.apache.kafka.streams.StreamsBuilder();
-        programs(kind).accept(builder);
-        kafkaPrograms(kind).accept(theirBuilder);
+        topologies(kind).accept(builder);
+        kafkaTopologies(kind).accept(theirBuilder);
         try (TopologyTestDriver ours = new TopologyTestDriver(builder.build(), settings("ours"));
                 org.apache.kafka.streams.TopologyTestDriver theirs =
                         new org.apache.kafka.streams.TopologyTestDriver(theirBuilder.build(), settings("theirs"))) {
@@ -126,15 +126,15 @@ final class HeadersQueryDifferentialTest {
                         .pipeInput(new org.apache.kafka.streams.test.TestRecord<>(
                                 record.key(), record.value(), headers, 3 + index * 4L));
             }
-            Map<String, org.apache.kafka.streams.query.Query<?>> questions = theirs();
+            Map<String, org.apache.kafka.streams.query.Query<?>> queries = theirs();
             ours().forEach((name, query) -> assertThat(
-                            answer(ours.getAllStateStores().get("kept"), query))
+                            outcome(ours.getAllStateStores().get("kept"), query))
                     .as("%s of %s", name, kind)
-                    .isEqualTo(answer(theirs.getAllStateStores().get("kept"), questions.get(name))));
+                    .isEqualTo(outcome(theirs.getAllStateStores().get("kept"), queries.get(name))));
         }
     }
 
-    private static Consumer<StreamsBuilder> programs(String kind) {
+    private static Consumer<StreamsBuilder> topologies(String kind) {
         return switch (kind) {
             case "rows" -> HeadersStoreTopologies.keyValue(false, Serdes.String());
             case "windows" -> HeadersStoreTopologies.windows(false, Serdes.String());
@@ -142,7 +142,7 @@ final class HeadersQueryDifferentialTest {
         };
     }
 
-    private static Consumer<org.apache.kafka.streams.StreamsBuilder> kafkaPrograms(String kind) {
+    private static Consumer<org.apache.kafka.streams.StreamsBuilder> kafkaTopologies(String kind) {
         return switch (kind) {
             case "rows" -> KafkaHeadersStoreTopologies.keyValue(false, Serdes.String());
             case "windows" -> KafkaHeadersStoreTopologies.windows(false, Serdes.String());
@@ -161,14 +161,14 @@ final class HeadersQueryDifferentialTest {
         return settings;
     }
 
-    private static Object answer(StateStore store, Query<?> query) {
+    private static Object outcome(StateStore store, Query<?> query) {
         QueryResult<?> result = store.query(query, PositionBound.unbounded(), new QueryConfig(false));
         return result.isSuccess()
                 ? listed(result.getResult())
                 : result.getFailureReason().name();
     }
 
-    private static Object answer(
+    private static Object outcome(
             org.apache.kafka.streams.processor.StateStore store, org.apache.kafka.streams.query.Query<?> query) {
         org.apache.kafka.streams.query.QueryResult<?> result = store.query(
                 query,

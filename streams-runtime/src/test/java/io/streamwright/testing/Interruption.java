@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** What may happen to an application between two records. Thread-safe: holds nothing. */
+/** An interruption of an application between two records. */
 enum Interruption {
-    /** The open transaction is taken back. */
+    /** The open transaction is aborted. */
     ABORT {
         @Override
         void happen(TopologyTestDriver driver, Path stateDirectory) {

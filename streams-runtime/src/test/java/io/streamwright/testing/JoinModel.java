@@ -5,11 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Joins streams by looking at all that ever came: what a join of streams means, in as few words as possible.
+ * A reference model of stream joins that searches all past records.
  *
- * <p>It also knows in which ways Kafka Streams differs, so that it is known to differ in no other.
- *
- * <p>Owner: one test.
+ * <p>It also models the known deviations of Kafka Streams, to show that there are no others.
  */
 final class JoinModel {
 
@@ -231,7 +229,7 @@ final class JoinModel {
                 + "@" + timestamp);
     }
 
-    /** What a stream keeps. Owner: the model. */
+    /** The records of one side. */
     private static final class Side {
         private final long retention;
         private final List<Input> records = new ArrayList<>();

@@ -26,14 +26,14 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** A store that keeps the entries that were used last shows and logs what that of Kafka Streams does. */
+/** An LRU store has the same contents and changelog as that of Kafka Streams. */
 final class LruDifferentialTest {
     private static final String STORE = "lru";
 
-    /** What a test sees. */
+    /** The observable results. */
     record Seen(List<String> results, Map<String, String> changelog) {}
 
-    /** What is done with a key. */
+    /** An operation on a key. */
     record Use(String key, String work) {}
 
     @Provide
@@ -131,7 +131,7 @@ final class LruDifferentialTest {
         return settings;
     }
 
-    /** Here a transaction logs the last change of a key alone: what is left behind is the same. */
+    /** A transaction here logs only a key's last change, so only the final contents are compared. */
     private static Map<String, String> compacted(List<String[]> records) {
         Map<String, String> left = new TreeMap<>();
         for (String[] record : records) {

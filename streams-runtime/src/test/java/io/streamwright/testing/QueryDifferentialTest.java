@@ -51,7 +51,7 @@ import net.jqwik.api.Provide;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Stores answer every question as those of Kafka Streams do. */
+/** Stores return the same query results as those of Kafka Streams. */
 @Tag("slow")
 final class QueryDifferentialTest {
     private static final Duration SIZE = Duration.ofMillis(10);
@@ -67,8 +67,8 @@ final class QueryDifferentialTest {
 
     record Input(String key, long timeMs) {}
 
-    /** A question in both tongues; the bounds are keys or null, the times are window starts. */
-    record Question(String kind, String lower, String upper, long fromMs, long toMs, int order) {
+    /** A query for both libraries; the bounds are keys or null, the times are window starts. */
+    record QueryCase(String kind, String lower, String upper, long fromMs, long toMs, int order) {
         Query<?> ours() {
             Instant from = Instant.ofEpochMilli(fromMs);
             Instant to = Instant.ofEpochMilli(toMs);
@@ -150,7 +150,7 @@ final class QueryDifferentialTest {
     }
 
     @Provide
-    Arbitrary<List<Question>> questions() {
+    Arbitrary<List<QueryCase>> queries() {
         Arbitrary<String> key = Arbitraries.of(KEYS).injectNull(0.2);
         return Combinators.combine(
                         Arbitraries.of(
@@ -168,31 +168,31 @@ final class QueryDifferentialTest {
                         Arbitraries.longs().between(0, 60),
                         Arbitraries.longs().between(0, 60),
                         Arbitraries.integers().between(0, 2))
-                .as(Question::new)
+                .as(QueryCase::new)
                 .list()
                 .ofMinSize(1)
                 .ofMaxSize(20);
     }
 
     @Property
-    void storesInMemory_answerAlike(
-            @ForAll("inputs") List<Input> inputs, @ForAll("questions") List<Question> questions) {
-        compare(false, inputs, questions);
+    void storesInMemory_returnTheSameResults(
+            @ForAll("inputs") List<Input> inputs, @ForAll("queries") List<QueryCase> queries) {
+        compare(false, inputs, queries);
     }
 
     @Property
-    void persistentStores_answerAlike(
-            @ForAll("inputs") List<Input> inputs, @ForAll("questions") List<Question> questions) {
-        compare(true, inputs, questions);
+    void persistentStores_returnTheSameResults(
+            @ForAll("inputs") List<Input> inputs, @ForAll("queries") List<QueryCase> queries) {
+        compare(true, inputs, queries);
     }
 
     @Example
     void versionsFromBeforeTheHistory_areNotShown() {
-        Question all = new Question("versions", null, null, 0, 13, 0);
+        QueryCase all = new QueryCase("versions", null, null, 0, 13, 0);
         compare(true, List.of(new Input("a", 1), new Input("a", 2), new Input("a", 42)), List.of(all));
     }
 
-    private void compare(boolean persistent, List<Input> inputs, List<Question> questions) {
+    private void compare(boolean persistent, List<Input> inputs, List<QueryCase> queries) {
         try (TopologyTestDriver ours = new TopologyTestDriver(ours(persistent), settings());
                 org.apache.kafka.streams.TopologyTestDriver theirs =
                         new org.apache.kafka.streams.TopologyTestDriver(There.topology(persistent), settings())) {
@@ -204,30 +204,30 @@ final class QueryDifferentialTest {
             }
             long horizonMs = inputs.stream().mapToLong(Input::timeMs).max().orElse(0) - HISTORY.toMillis();
             for (String store : List.of("dated", "plain", "windows", "sessions", "history")) {
-                for (Question question : questions) {
+                for (QueryCase query : queries) {
                     // windows of several keys in memory come in the order of time there, in that of keys here
-                    boolean sorted = !persistent && question.kind.equals("allWindows");
-                    assertThat(answer(ours.getAllStateStores().get(store), question, sorted))
-                            .as("%s of %s", question, store)
-                            .isEqualTo(answer(theirs.getAllStateStores().get(store), question, sorted, horizonMs));
+                    boolean sorted = !persistent && query.kind.equals("allWindows");
+                    assertThat(outcome(ours.getAllStateStores().get(store), query, sorted))
+                            .as("%s of %s", query, store)
+                            .isEqualTo(outcome(theirs.getAllStateStores().get(store), query, sorted, horizonMs));
                 }
             }
         }
     }
 
-    private static Object answer(StateStore store, Question question, boolean sorted) {
-        QueryResult<?> result = store.query(question.ours(), PositionBound.unbounded(), new QueryConfig(false));
+    private static Object outcome(StateStore store, QueryCase query, boolean sorted) {
+        QueryResult<?> result = store.query(query.ours(), PositionBound.unbounded(), new QueryConfig(false));
         return result.isSuccess()
                 ? listed(result.getResult(), sorted, version -> true)
                 : result.getFailureReason().name();
     }
 
-    private static Object answer(
-            org.apache.kafka.streams.processor.StateStore store, Question question, boolean sorted, long horizonMs) {
+    private static Object outcome(
+            org.apache.kafka.streams.processor.StateStore store, QueryCase query, boolean sorted, long horizonMs) {
         org.apache.kafka.streams.query.QueryResult<?> result;
         try {
             result = store.query(
-                    question.theirs(),
+                    query.theirs(),
                     org.apache.kafka.streams.query.PositionBound.unbounded(),
                     new org.apache.kafka.streams.query.QueryConfig(false));
         } catch (UnsupportedOperationException e) {
@@ -322,7 +322,7 @@ final class QueryDifferentialTest {
         }
     }
 
-    /** What the other library runs, with its own classes. */
+    /** The same topology for Kafka Streams. */
     private static final class There {
         private There() {}
 

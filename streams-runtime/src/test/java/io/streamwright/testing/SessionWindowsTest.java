@@ -40,7 +40,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is told of sessions, case by case. */
 final class SessionWindowsTest {
     private static final Duration FIVE = Duration.ofMillis(5);
 
@@ -154,7 +153,7 @@ final class SessionWindowsTest {
         try (TopologyTestDriver driver = driver()) {
             pipe(driver, "a", "1", 1);
             pipe(driver, "z", "2", 30_000);
-            pipe(driver, "z", "3", 60_001); // to the millisecond in which the session of a may still go on
+            pipe(driver, "z", "3", 60_001); // to the millisecond in which the session of a may still be extended
             assertThat(written(driver)).isEmpty();
             pipe(driver, "z", "4", 60_002);
             assertThat(written(driver)).containsExactly("a[1,1]=1@1");
@@ -220,7 +219,7 @@ final class SessionWindowsTest {
         }
     }
 
-    /** Kafka Streams passes on headers with caching alone. */
+    /** Kafka Streams forwards headers only with caching. */
     @ParameterizedTest(name = "cache {0}")
     @ValueSource(longs = {0, 10_485_760})
     void updates_haveTheHeadersOfTheirRecord(long cacheBytes) {
@@ -304,7 +303,7 @@ final class SessionWindowsTest {
         }
     }
 
-    /** Keeps each record in a session, and passes on how many there are of its key. */
+    /** Stores each record in a session, and forwards the count for its key. */
     private static final class Keeper extends ContextualProcessor<String, String, String, String> {
         @Override
         public void process(Record<String, String> record) {

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is told of sliding windows, case by case. */
 final class SlidingWindowsTest {
     private static final Duration FIVE = Duration.ofMillis(5);
 

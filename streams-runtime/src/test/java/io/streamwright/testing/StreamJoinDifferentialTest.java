@@ -16,8 +16,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /**
- * Whatever the windows and whatever comes, joins of streams write what the model says; and so does Kafka Streams, but for the rules in
- * which the model says that it differs.
+ * Stream joins agree with the model for any windows and input. So does Kafka Streams, apart from the modelled
+ * differences.
  */
 @Tag("slow")
 final class StreamJoinDifferentialTest {

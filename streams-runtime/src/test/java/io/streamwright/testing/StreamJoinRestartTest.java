@@ -18,10 +18,10 @@ import net.jqwik.api.Tuple;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Joins of streams go on after aborts and crashes as if there had been none, also when the files of their stores are lost. */
+/** Aborts, crashes and the loss of local state do not change the results of stream joins. */
 final class StreamJoinRestartTest {
 
-    /** What happens after a record. */
+    /** An event after a record. */
     enum Event {
         NOTHING,
         COMMIT,

@@ -23,12 +23,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Runs one join of streams in this library's driver, or in that of Kafka Streams. Thread-safe: holds nothing. */
+/** Runs one join of streams in this library's driver, or in that of Kafka Streams. */
 final class StreamJoinRuns {
 
     private StreamJoinRuns() {}
 
-    /** A join at work. Owner: one test. */
+    /** A running join. */
     interface Run extends AutoCloseable {
         /** Pipes a record. Returns the results, each as {@code key=value@timestamp}. */
         List<String> pipe(Input input);
@@ -160,7 +160,7 @@ final class StreamJoinRuns {
         }
     }
 
-    /** In this library's driver. Owner: one test. */
+    /** In this library's driver. */
     static final class Ours implements Run {
         private final Path directory = newDirectory();
         private final TopologyTestDriver driver;
@@ -206,7 +206,7 @@ final class StreamJoinRuns {
         }
     }
 
-    /** In the driver of Kafka Streams. Owner: one test. */
+    /** In the driver of Kafka Streams. */
     private static final class Theirs implements Run {
         private final Path directory = newDirectory();
         private final org.apache.kafka.streams.TopologyTestDriver driver;

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What joins of streams make of records; also where Kafka Streams is not followed. */
+/** The results of stream joins, including deliberate differences from Kafka Streams. */
 final class StreamJoinTest {
 
     @TempDir
@@ -94,7 +94,7 @@ final class StreamJoinTest {
     }
 
     @Test
-    void recordsMatchUpToTheLastMillisecond_andAreAloneFromTheNextOn() {
+    void recordsMatchUpToTheLastMillisecond_andAreUnmatchedFromTheNextOn() {
         // when
         List<List<String>> results = results(
                 join(Kind.LEFT, 100, 0),
@@ -136,7 +136,7 @@ final class StreamJoinTest {
     }
 
     @Test
-    void recordsWithoutKeyOrValue_areAloneOrDropped() {
+    void recordsWithoutKeyOrValue_areUnmatchedOrDropped() {
         Input[] inputs = {
             left(null, "l", 1), right(null, "r", 2), left("k", null, 3), right("k", null, 4), left(null, null, 5)
         };
@@ -149,7 +149,7 @@ final class StreamJoinTest {
     }
 
     @Test
-    void recordsThatAreLeftAside_doNotMoveTime() {
+    void recordsThatAreDropped_doNotMoveTime() {
         // when records without a key or a value lie far ahead
         List<List<String>> results = results(
                 join(Kind.LEFT, 10, 0),
@@ -173,7 +173,7 @@ final class StreamJoinTest {
     }
 
     @Test
-    void resultsAlone_comeAsSoonAsTheirWindowCloses_whateverElseWaits() {
+    void unmatchedResults_comeAsSoonAsTheirWindowCloses_whateverElseWaits() {
         // when newer records wait whenever a window closes
         List<List<String>> results = results(
                 join(Kind.LEFT, 10, 0),
@@ -240,7 +240,7 @@ final class StreamJoinTest {
     }
 
     @Test
-    void resultAlone_hasNoHeaders_andAPairThoseOfTheSecondRecord() {
+    void unmatchedResult_hasNoHeaders_andAPairThoseOfTheSecondRecord() {
         StreamsBuilder builder = new StreamsBuilder();
         ValueJoiner<String, String, String> joiner = (one, other) -> one + "+" + other;
         builder.<String, String>stream("left")
@@ -267,7 +267,7 @@ final class StreamJoinTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LEFT", "OUTER"})
-    void joinWithItself_keepsResultsAlone_alsoWhenOptimized(Kind kind) {
+    void joinWithItself_keepsUnmatchedResults_alsoWhenOptimized(Kind kind) {
         // given windows in which no record matches itself
         Join join = new Join(kind, -1, 10, 0, false);
         List<List<String>> results = new ArrayList<>();
@@ -331,7 +331,7 @@ final class StreamJoinTest {
     }
 
     @Provide
-    Arbitrary<Join> joinsWithResultsAlone() {
+    Arbitrary<Join> joinsWithUnmatchedResults() {
         Arbitrary<Long> reach = Arbitraries.longs().between(0, 20);
         return Combinators.combine(
                         Arbitraries.of(Kind.LEFT, Kind.OUTER),
@@ -356,7 +356,7 @@ final class StreamJoinTest {
 
     @Property
     void leftAndOuterJoin_haveThePairsOfTheInnerJoin(
-            @ForAll("joinsWithResultsAlone") Join join, @ForAll("records") List<Input> records) {
+            @ForAll("joinsWithUnmatchedResults") Join join, @ForAll("records") List<Input> records) {
         Input[] inputs = records.toArray(Input[]::new);
         Join inner = new Join(Kind.INNER, join.before(), join.after(), join.grace(), join.inMemory());
 
@@ -367,9 +367,9 @@ final class StreamJoinTest {
 
     @Property
     void everyRecordHasAResult_andIsNeverUnmatchedTwiceOrAfterAMatch(
-            @ForAll("joinsWithResultsAlone") Join join, @ForAll("records") List<Input> records) {
+            @ForAll("joinsWithUnmatchedResults") Join join, @ForAll("records") List<Input> records) {
         // when each record can be told from the others, and in the end time moves on
-        List<String> alone = new ArrayList<>();
+        List<String> unmatched = new ArrayList<>();
         Set<String> matched = new HashSet<>();
         try (Ours ours = StreamJoinRuns.ours(join, false)) {
             List<String> results = new ArrayList<>();
@@ -382,9 +382,9 @@ final class StreamJoinTest {
                 String[] values = result.substring(result.indexOf('=') + 1, result.indexOf('@'))
                         .split("\\+");
                 if (values[0].equals("null")) {
-                    alone.add(values[1]);
+                    unmatched.add(values[1]);
                 } else if (values[1].equals("null")) {
-                    alone.add(values[0]);
+                    unmatched.add(values[0]);
                 } else {
                     matched.addAll(List.of(values));
                     continue;
@@ -393,10 +393,10 @@ final class StreamJoinTest {
             }
         }
         // then
-        assertThat(alone).as("%s after %s", join, records).doesNotHaveDuplicates();
+        assertThat(unmatched).as("%s after %s", join, records).doesNotHaveDuplicates();
         for (int index = 0; index < records.size(); index++) {
             if (join.keeps(records.get(index).left())) {
-                assertThat(alone.contains("v" + index) || matched.contains("v" + index))
+                assertThat(unmatched.contains("v" + index) || matched.contains("v" + index))
                         .as("v%d has a result: %s after %s", index, join, records)
                         .isTrue();
             }

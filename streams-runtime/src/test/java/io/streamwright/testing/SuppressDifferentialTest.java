@@ -31,7 +31,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Whatever is held back, for how long and in whatever buffer: it is passed on as by Kafka Streams, and interruptions change nothing. */
+/** Suppression emits the same records as in Kafka Streams for any time limit and buffer, even when interrupted. */
 @Tag("slow")
 final class SuppressDifferentialTest {
     private Path directory;
@@ -61,8 +61,8 @@ final class SuppressDifferentialTest {
         BYTES
     }
 
-    /** What is held back: windows or a plain table, and by what rule. */
-    record Program(
+    /** The suppressed table, windowed or plain, and its rule. */
+    record TopologySpec(
             Until until, boolean windowed, int size, int advance, int grace, Limit limit, int most, boolean cached) {
         Duration sizeMs() {
             return Duration.ofMillis(size);
@@ -93,7 +93,7 @@ final class SuppressDifferentialTest {
         }
     }
 
-    /** What a test does beside piping records. */
+    /** An action between records. */
     enum Step {
         PIPE,
         COMMIT,
@@ -101,7 +101,7 @@ final class SuppressDifferentialTest {
         CRASH
     }
 
-    private static Arbitrary<Program> programs(Until until, boolean windowed, Limit limit) {
+    private static Arbitrary<TopologySpec> specs(Until until, boolean windowed, Limit limit) {
         Arbitrary<Integer> size = Arbitraries.integers().between(1, 20);
         return Combinators.combine(
                         size,
@@ -110,53 +110,53 @@ final class SuppressDifferentialTest {
                         Arbitraries.integers().between(0, 5),
                         Arbitraries.of(true, false))
                 .as((length, advance, grace, most, cached) ->
-                        new Program(until, windowed, length, advance, grace, limit, most, cached));
+                        new TopologySpec(until, windowed, length, advance, grace, limit, most, cached));
     }
 
     @Provide
-    Arbitrary<Program> closingWindows() {
-        return programs(Until.CLOSED, true, Limit.NONE);
+    Arbitrary<TopologySpec> closingWindows() {
+        return specs(Until.CLOSED, true, Limit.NONE);
     }
 
     @Provide
-    Arbitrary<Program> closingWindowsInFewRecords() {
-        return programs(Until.CLOSED, true, Limit.RECORDS);
+    Arbitrary<TopologySpec> closingWindowsInFewRecords() {
+        return specs(Until.CLOSED, true, Limit.RECORDS);
     }
 
     @Provide
-    Arbitrary<Program> closingWindowsInFewBytes() {
-        return programs(Until.CLOSED, true, Limit.BYTES);
+    Arbitrary<TopologySpec> closingWindowsInFewBytes() {
+        return specs(Until.CLOSED, true, Limit.BYTES);
     }
 
     @Provide
-    Arbitrary<Program> windowsByTime() {
-        return Arbitraries.of(Limit.values()).flatMap(limit -> programs(Until.TIME, true, limit));
+    Arbitrary<TopologySpec> windowsByTime() {
+        return Arbitraries.of(Limit.values()).flatMap(limit -> specs(Until.TIME, true, limit));
     }
 
     @Provide
-    Arbitrary<Program> tables() {
-        return programs(Until.TIME, false, Limit.NONE);
+    Arbitrary<TopologySpec> tables() {
+        return specs(Until.TIME, false, Limit.NONE);
     }
 
     @Provide
-    Arbitrary<Program> tablesInFewRecords() {
-        return programs(Until.TIME, false, Limit.RECORDS);
+    Arbitrary<TopologySpec> tablesInFewRecords() {
+        return specs(Until.TIME, false, Limit.RECORDS);
     }
 
     @Provide
-    Arbitrary<Program> tablesInFewBytes() {
-        return programs(Until.TIME, false, Limit.BYTES);
+    Arbitrary<TopologySpec> tablesInFewBytes() {
+        return specs(Until.TIME, false, Limit.BYTES);
     }
 
     @Provide
-    Arbitrary<Program> uncached() {
+    Arbitrary<TopologySpec> uncached() {
         return Arbitraries.oneOf(
-                        programs(Until.CLOSED, true, Limit.NONE),
+                        specs(Until.CLOSED, true, Limit.NONE),
                         windowsByTime(),
                         tables(),
                         tablesInFewRecords(),
                         tablesInFewBytes())
-                .filter(program -> !program.cached);
+                .filter(spec -> !spec.cached);
     }
 
     @Provide
@@ -172,7 +172,7 @@ final class SuppressDifferentialTest {
                 .flatMap(records -> Arbitraries.of(true, false).map(rising -> rising ? rising(records) : records));
     }
 
-    /** Time that goes on, with some records that are late. */
+    /** Increasing timestamps, with some late records. */
     private static List<Input> rising(List<Input> records) {
         List<Input> result = new ArrayList<>();
         for (int index = 0; index < records.size(); index++) {
@@ -183,58 +183,58 @@ final class SuppressDifferentialTest {
     }
 
     @Property
-    void resultsOfWindowsThatClose(@ForAll("closingWindows") Program program, @ForAll("inputs") List<Input> inputs) {
-        compare(program, inputs);
+    void resultsOfWindowsThatClose(@ForAll("closingWindows") TopologySpec spec, @ForAll("inputs") List<Input> inputs) {
+        compare(spec, inputs);
     }
 
     @Property
     void resultsOfWindowsThatClose_inABufferOfFewRecords(
-            @ForAll("closingWindowsInFewRecords") Program program, @ForAll("inputs") List<Input> inputs) {
-        compare(program, inputs);
+            @ForAll("closingWindowsInFewRecords") TopologySpec spec, @ForAll("inputs") List<Input> inputs) {
+        compare(spec, inputs);
     }
 
     @Property
     void resultsOfWindowsThatClose_inABufferOfFewBytes(
-            @ForAll("closingWindowsInFewBytes") Program program, @ForAll("inputs") List<Input> inputs) {
-        compare(program, inputs);
+            @ForAll("closingWindowsInFewBytes") TopologySpec spec, @ForAll("inputs") List<Input> inputs) {
+        compare(spec, inputs);
     }
 
     @Property
-    void updatesOfWindows(@ForAll("windowsByTime") Program program, @ForAll("inputs") List<Input> inputs) {
-        compare(program, inputs);
+    void updatesOfWindows(@ForAll("windowsByTime") TopologySpec spec, @ForAll("inputs") List<Input> inputs) {
+        compare(spec, inputs);
     }
 
     @Property
-    void updatesOfATable(@ForAll("tables") Program program, @ForAll("inputs") List<Input> inputs) {
-        compare(program, inputs);
+    void updatesOfATable(@ForAll("tables") TopologySpec spec, @ForAll("inputs") List<Input> inputs) {
+        compare(spec, inputs);
     }
 
     @Property
     void updatesOfATable_inABufferOfFewRecords(
-            @ForAll("tablesInFewRecords") Program program, @ForAll("inputs") List<Input> inputs) {
-        compare(program, inputs);
+            @ForAll("tablesInFewRecords") TopologySpec spec, @ForAll("inputs") List<Input> inputs) {
+        compare(spec, inputs);
     }
 
     @Property
     void updatesOfATable_inABufferOfFewBytes(
-            @ForAll("tablesInFewBytes") Program program, @ForAll("inputs") List<Input> inputs) {
-        compare(program, inputs);
+            @ForAll("tablesInFewBytes") TopologySpec spec, @ForAll("inputs") List<Input> inputs) {
+        compare(spec, inputs);
     }
 
     @Property
     void abortsAndCrashes_changeNothing(
-            @ForAll("uncached") Program program,
+            @ForAll("uncached") TopologySpec spec,
             @ForAll("inputs") List<Input> inputs,
             @ForAll("interruptions") List<Step> steps) {
         // given
         Seen uninterrupted = new Seen();
-        try (TopologyTestDriver driver = ours(program)) {
+        try (TopologyTestDriver driver = ours(spec)) {
             inputs.forEach(record -> pipe(driver, record));
             read(driver, uninterrupted);
         }
         // when
         Seen interrupted = new Seen();
-        try (TopologyTestDriver driver = ours(program)) {
+        try (TopologyTestDriver driver = ours(spec)) {
             driver.commitByHand();
             int piped = 0;
             for (Step step : steps) {
@@ -258,7 +258,7 @@ final class SuppressDifferentialTest {
         }
         // then
         assertThat(interrupted.records).isEqualTo(uninterrupted.records);
-        // What comes and leaves within one transaction is written to a changelog as having left.
+        // An update that is buffered and emitted in one transaction is logged as a deletion.
         interrupted.changelogs.values().removeIf(Map::isEmpty);
         uninterrupted.changelogs.values().removeIf(Map::isEmpty);
         assertThat(interrupted.changelogs).isEqualTo(uninterrupted.changelogs);
@@ -275,17 +275,17 @@ final class SuppressDifferentialTest {
                 .ofMaxSize(60);
     }
 
-    private void compare(Program program, List<Input> inputs) {
+    private void compare(TopologySpec spec, List<Input> inputs) {
         Seen seen = new Seen();
         Seen expected = new Seen();
-        try (TopologyTestDriver driver = ours(program);
-                org.apache.kafka.streams.TopologyTestDriver peer = theirs(program)) {
+        try (TopologyTestDriver driver = ours(spec);
+                org.apache.kafka.streams.TopologyTestDriver peer = theirs(spec)) {
             for (Input record : inputs) {
                 boolean expectedToFail = !pipe(peer, record);
                 boolean failed = !pipe(driver, record);
                 assertThat(failed).as("failure at %s", record).isEqualTo(expectedToFail);
                 if (failed) {
-                    return; // what they wrote before they failed stays there
+                    return; // their output from before the failure remains
                 }
                 read(peer, expected);
                 read(driver, seen);
@@ -334,84 +334,84 @@ final class SuppressDifferentialTest {
         }
     }
 
-    private TopologyTestDriver ours(Program program) {
+    private TopologyTestDriver ours(TopologySpec spec) {
         io.streamwright.StreamsBuilder builder = new io.streamwright.StreamsBuilder();
         var limits = io.streamwright.kstream.Suppressed.BufferConfig.unbounded();
-        var strict = switch (program.limit) {
+        var strict = switch (spec.limit) {
             case NONE -> limits;
-            case RECORDS -> limits.withMaxRecords(program.most);
-            case BYTES -> limits.withMaxBytes(program.bytes());
+            case RECORDS -> limits.withMaxRecords(spec.most);
+            case BYTES -> limits.withMaxBytes(spec.bytes());
         };
-        if (program.windowed) {
+        if (spec.windowed) {
             var windows = builder.<String, String>stream("in")
                     .groupByKey()
-                    .windowedBy(io.streamwright.kstream.TimeWindows.ofSizeAndGrace(program.sizeMs(), program.graceMs())
-                            .advanceBy(program.advanceMs()))
+                    .windowedBy(io.streamwright.kstream.TimeWindows.ofSizeAndGrace(spec.sizeMs(), spec.graceMs())
+                            .advanceBy(spec.advanceMs()))
                     .reduce((text, value) -> "del".equals(value) ? null : text + value);
-            (program.until == Until.CLOSED
+            (spec.until == Until.CLOSED
                             ? windows.suppress(io.streamwright.kstream.Suppressed.untilWindowCloses(strict))
                             : windows.suppress(io.streamwright.kstream.Suppressed.untilTimeLimit(
-                                    program.graceMs(), strict.emitEarlyWhenFull())))
+                                    spec.graceMs(), strict.emitEarlyWhenFull())))
                     .toStream()
                     .to(
                             "out",
                             io.streamwright.kstream.Produced.with(
                                     io.streamwright.kstream.WindowedSerdes.timeWindowedSerdeFrom(
-                                            String.class, program.size),
+                                            String.class, spec.size),
                                     Serdes.String()));
         } else {
             builder.<String, String>table("in")
                     .suppress(io.streamwright.kstream.Suppressed.untilTimeLimit(
-                            program.sizeMs(), strict.emitEarlyWhenFull()))
+                            spec.sizeMs(), strict.emitEarlyWhenFull()))
                     .toStream()
                     .to("out");
         }
-        return new TopologyTestDriver(builder.build(), settings(program, "ours"), Instant.EPOCH);
+        return new TopologyTestDriver(builder.build(), settings(spec, "ours"), Instant.EPOCH);
     }
 
-    private org.apache.kafka.streams.TopologyTestDriver theirs(Program program) {
+    private org.apache.kafka.streams.TopologyTestDriver theirs(TopologySpec spec) {
         org.apache.kafka.streams.StreamsBuilder builder = new org.apache.kafka.streams.StreamsBuilder();
         var limits = org.apache.kafka.streams.kstream.Suppressed.BufferConfig.unbounded();
-        var strict = switch (program.limit) {
+        var strict = switch (spec.limit) {
             case NONE -> limits;
-            case RECORDS -> limits.withMaxRecords(program.most);
-            case BYTES -> limits.withMaxBytes(program.bytes());
+            case RECORDS -> limits.withMaxRecords(spec.most);
+            case BYTES -> limits.withMaxBytes(spec.bytes());
         };
-        var keys = org.apache.kafka.streams.kstream.WindowedSerdes.timeWindowedSerdeFrom(String.class, program.size);
-        if (program.windowed) {
+        var keys = org.apache.kafka.streams.kstream.WindowedSerdes.timeWindowedSerdeFrom(String.class, spec.size);
+        if (spec.windowed) {
             var windows = builder.<String, String>stream("in")
                     .groupByKey()
                     .windowedBy(org.apache.kafka.streams.kstream.TimeWindows.ofSizeAndGrace(
-                                    program.sizeMs(), program.graceMs())
-                            .advanceBy(program.advanceMs()))
+                                    spec.sizeMs(), spec.graceMs())
+                            .advanceBy(spec.advanceMs()))
                     .reduce(
                             (text, value) -> "del".equals(value) ? null : text + value,
                             org.apache.kafka.streams.kstream.Materialized.with(Serdes.String(), Serdes.String()));
-            (program.until == Until.CLOSED
+            (spec.until == Until.CLOSED
                             ? windows.suppress(org.apache.kafka.streams.kstream.Suppressed.untilWindowCloses(strict))
                             : windows.suppress(org.apache.kafka.streams.kstream.Suppressed.untilTimeLimit(
-                                    program.graceMs(), strict.emitEarlyWhenFull())))
+                                    spec.graceMs(), strict.emitEarlyWhenFull())))
                     .toStream()
                     .to("out", org.apache.kafka.streams.kstream.Produced.with(keys, Serdes.String()));
         } else {
             builder.<String, String>table("in")
                     .suppress(org.apache.kafka.streams.kstream.Suppressed.untilTimeLimit(
-                            program.sizeMs(), strict.emitEarlyWhenFull()))
+                            spec.sizeMs(), strict.emitEarlyWhenFull()))
                     .toStream()
                     .to("out");
         }
         return new org.apache.kafka.streams.TopologyTestDriver(
-                builder.build(), settings(program, "theirs"), Instant.EPOCH);
+                builder.build(), settings(spec, "theirs"), Instant.EPOCH);
     }
 
-    private Properties settings(Program program, String side) {
+    private Properties settings(TopologySpec spec, String side) {
         Properties settings = new Properties();
         settings.setProperty("application.id", "app");
         settings.setProperty("bootstrap.servers", "unused:1");
         settings.setProperty("state.dir", directory.resolve(side).toString());
         settings.setProperty("default.key.serde", "org.apache.kafka.common.serialization.Serdes$StringSerde");
         settings.setProperty("default.value.serde", "org.apache.kafka.common.serialization.Serdes$StringSerde");
-        settings.setProperty("statestore.cache.max.bytes", program.cached ? "10485760" : "0");
+        settings.setProperty("statestore.cache.max.bytes", spec.cached ? "10485760" : "0");
         return settings;
     }
 }

@@ -43,7 +43,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What programs that hold updates back rely on. */
 final class SuppressionTest {
     private final Properties settings = new Properties();
     private final StreamsBuilder builder = new StreamsBuilder();
@@ -188,7 +187,7 @@ final class SuppressionTest {
         }
     }
 
-    /** Notes what it is asked about, and has the task fail. */
+    /** Records its calls, and fails the task. */
     public static final class RecordingHandler implements ProcessingExceptionHandler {
         private static final List<String> FAILURES = new ArrayList<>();
 
@@ -282,7 +281,7 @@ final class SuppressionTest {
     }
 
     @Test
-    void oldValueBelow_isTheOneThatWasPassedOn() {
+    void oldValueBelow_isTheOneThatWasForwarded() {
         // given
         builder.<String, String>table("in")
                 .suppress(Suppressed.untilTimeLimit(Duration.ofMillis(10), BufferConfig.unbounded()))
@@ -364,7 +363,7 @@ final class SuppressionTest {
     }
 
     @Test
-    void tableJoinedWithItself_meetsWhatIsPassedOn() {
+    void tableJoinedWithItself_meetsWhatIsForwarded() {
         // given
         KTable<String, String> held = builder.<String, String>table("in")
                 .suppress(Suppressed.untilTimeLimit(Duration.ofMillis(10), BufferConfig.unbounded()));

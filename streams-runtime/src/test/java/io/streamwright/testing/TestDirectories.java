@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Directories of properties, which have no {@code TempDir}. Thread-safe: holds nothing. */
+/** Directories of properties, which have no {@code TempDir}. */
 final class TestDirectories {
 
     private TestDirectories() {}
 
-    /** Deletes a directory with all that is in it. */
+    /** Deletes a directory recursively. */
     static void delete(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

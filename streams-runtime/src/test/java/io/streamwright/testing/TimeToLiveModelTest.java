@@ -34,7 +34,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 
-/** Whatever comes and whatever happens, tables with a time to live are those of a model that knows neither stores nor transactions. */
+/** For any input and interruption, tables with a time to live agree with a model without stores or transactions. */
 @Tag("slow")
 final class TimeToLiveModelTest {
 
@@ -119,11 +119,11 @@ final class TimeToLiveModelTest {
     }
 
     /**
-     * A program.
+     * The parameters of a topology.
      *
      * @param named whether the store has a name; if not, it is kept all the same
      */
-    record Program(Kind kind, int timeToLiveMs, boolean cached, boolean inMemory, boolean named) {
+    record TopologySpec(Kind kind, int timeToLiveMs, boolean cached, boolean inMemory, boolean named) {
         StreamsBuilder builder() {
             Materialized<String, String, KeyValueStore<Bytes, byte[]>> kept = !named
                     ? Materialized.with(Serdes.String(), Serdes.String())
@@ -140,7 +140,7 @@ final class TimeToLiveModelTest {
     record Input(String key, String value, long timestamp, boolean commits, Interruption interruption) {}
 
     @Provide
-    Arbitrary<Program> programs() {
+    Arbitrary<TopologySpec> specs() {
         Arbitrary<Boolean> either = Arbitraries.of(true, false);
         return Combinators.combine(
                         Arbitraries.of(Kind.class),
@@ -150,7 +150,7 @@ final class TimeToLiveModelTest {
                         Arbitraries.frequencyOf(
                                 net.jqwik.api.Tuple.of(3, Arbitraries.just(true)),
                                 net.jqwik.api.Tuple.of(1, Arbitraries.just(false))))
-                .as(Program::new);
+                .as(TopologySpec::new);
     }
 
     @Provide
@@ -163,7 +163,7 @@ final class TimeToLiveModelTest {
         return inputs(Arbitraries.of(Interruption.class).injectNull(0.85));
     }
 
-    /** Time goes on, by steps and sometimes by leaps, with stragglers behind it. */
+    /** Time advances in steps and occasional jumps, with some late records. */
     private static Arbitrary<List<Input>> inputs(Arbitrary<Interruption> interruptions) {
         Arbitrary<String> key = Arbitraries.of("a", "b", "c", "d").injectNull(0.05);
         Arbitrary<String> value = Arbitraries.of("x", "y", "z").injectNull(0.15);
@@ -191,12 +191,12 @@ final class TimeToLiveModelTest {
     }
 
     @Property
-    void updatesOfATable_areThoseOfTheModel(@ForAll("programs") Program program, @ForAll("inputs") List<Input> inputs)
+    void updatesOfATable_areThoseOfTheModel(@ForAll("specs") TopologySpec spec, @ForAll("inputs") List<Input> inputs)
             throws IOException {
         Path directory = InMemoryTempDir.create();
-        Model model = new Model(program);
+        Model model = new Model(spec);
         try (TopologyTestDriver driver = driver(
-                new Program(program.kind, program.timeToLiveMs, false, program.inMemory, program.named), directory)) {
+                new TopologySpec(spec.kind, spec.timeToLiveMs, false, spec.inMemory, spec.named), directory)) {
             for (Input input : inputs) {
                 pipe(driver, input);
                 model.pipe(input);
@@ -214,12 +214,12 @@ final class TimeToLiveModelTest {
 
     @Property
     void tableAfterAnything_isThatOfTheModel(
-            @ForAll("programs") Program program, @ForAll("interruptedInputs") List<Input> inputs) throws IOException {
+            @ForAll("specs") TopologySpec spec, @ForAll("interruptedInputs") List<Input> inputs) throws IOException {
         Path directory = InMemoryTempDir.create();
-        Model model = new Model(program);
+        Model model = new Model(spec);
         Map<String, String> downstream = new TreeMap<>();
         Map<String, String> changelog = new TreeMap<>();
-        try (TopologyTestDriver driver = driver(program, directory)) {
+        try (TopologyTestDriver driver = driver(spec, directory)) {
             driver.commitByHand();
             for (Input input : inputs) {
                 if (input.interruption != null) {
@@ -257,14 +257,14 @@ final class TimeToLiveModelTest {
         }
     }
 
-    private static TopologyTestDriver driver(Program program, Path directory) {
+    private static TopologyTestDriver driver(TopologySpec spec, Path directory) {
         Properties settings = new Properties();
         settings.setProperty("application.id", "app");
         settings.setProperty("state.dir", directory.toString());
         settings.setProperty("default.key.serde", Serdes.StringSerde.class.getName());
         settings.setProperty("default.value.serde", Serdes.StringSerde.class.getName());
-        settings.setProperty("statestore.cache.max.bytes", program.cached ? "10485760" : "0");
-        return new TopologyTestDriver(program.builder().build(), settings, Instant.EPOCH);
+        settings.setProperty("statestore.cache.max.bytes", spec.cached ? "10485760" : "0");
+        return new TopologyTestDriver(spec.builder().build(), settings, Instant.EPOCH);
     }
 
     private static void pipe(TopologyTestDriver driver, Input input) {
@@ -294,15 +294,15 @@ final class TimeToLiveModelTest {
         return rows;
     }
 
-    /** A table in a map. Owner: one run. */
+    /** A table in a map. */
     private static final class Model {
-        private final Program program;
+        private final TopologySpec spec;
         private final Map<String, ValueAndTimestamp<String>> rows = new TreeMap<>();
         private final List<String> updates = new ArrayList<>();
         private long streamTime = -1;
 
-        Model(Program program) {
-            this.program = program;
+        Model(TopologySpec spec) {
+            this.spec = spec;
         }
 
         void pipe(Input input) {
@@ -311,15 +311,15 @@ final class TimeToLiveModelTest {
             over.removeIf(key -> isAlive(rows.get(key).timestamp()));
             over.sort(Comparator.comparing(key -> rows.get(key).timestamp()));
             for (String key : over) {
-                updates.add(key + "=null@" + (rows.remove(key).timestamp() + program.timeToLiveMs));
+                updates.add(key + "=null@" + (rows.remove(key).timestamp() + spec.timeToLiveMs));
             }
             if (input.key != null) {
-                program.kind.apply(this, input);
+                spec.kind.apply(this, input);
             }
         }
 
         private boolean isAlive(long timestamp) {
-            return streamTime - timestamp < program.timeToLiveMs;
+            return streamTime - timestamp < spec.timeToLiveMs;
         }
 
         void set(String key, String value, long timestamp, long updateTimestamp) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When rows with a time to live go, and who hears of it. */
+/** The expiry of rows with a time to live, and its effects downstream. */
 final class TimeToLiveTest {
     private static final Duration TEN_MS = Duration.ofMillis(10);
 
@@ -151,7 +151,7 @@ final class TimeToLiveTest {
             pipe(driver, "in", "b", "3", 50);
             // then
             assertThat(output(driver, "out")).containsExactly("a=1@100", "a=12@100");
-            // and an aggregate that is gone starts anew
+            // and an expired aggregate starts over
             pipe(driver, "in", "a", "4", 110);
             assertThat(output(driver, "out")).containsExactly("a=null@110", "a=4@110");
         }
@@ -268,7 +268,7 @@ final class TimeToLiveTest {
     }
 
     @Test
-    void rowsWithoutAChangelog_goOnAfterACrash() throws IOException {
+    void rowsWithoutAChangelog_continueAfterACrash() throws IOException {
         // given
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("in")
@@ -288,7 +288,7 @@ final class TimeToLiveTest {
     }
 
     @Test
-    void program_isDescribedAsWithoutATimeToLive() {
+    void topology_isDescribedAsWithoutATimeToLive() {
         // given
         StreamsBuilder without = new StreamsBuilder();
         without.<String, String>table("in", Materialized.as("rows")).toStream().to("out");
@@ -350,7 +350,7 @@ final class TimeToLiveTest {
     }
 
     @Test
-    void storesOfTheProgramsOwn_areRefused() {
+    void customStores_areRefused() {
         KeyValueBytesStoreSupplier own = new KeyValueBytesStoreSupplier() {
             @Override
             public String name() {

@@ -26,7 +26,7 @@ final class TopologySettingsTest {
 
     @Test
     void handlerOfTheTopology_isAskedInsteadOfTheApplications() {
-        // given an application that stops at a record that fails, and a topology that goes on
+        // given an application that stops at a record that fails, and a topology that resumes
         Properties overrides = new Properties();
         overrides.put(
                 StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,

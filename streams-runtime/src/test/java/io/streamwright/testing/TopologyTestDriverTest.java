@@ -90,15 +90,15 @@ final class TopologyTestDriverTest {
                     new StringSerializer(),
                     Instant.ofEpochMilli(50),
                     Duration.ofMillis(7));
-            TestInputTopic<String, String> standing = input(driver, "in");
+            TestInputTopic<String, String> fixedTime = input(driver, "in");
             // when
             advancing.pipeInput("a");
             advancing.pipeInput("k", "b");
             advancing.pipeInput("k", "given", 9);
             advancing.advanceTime(Duration.ofMillis(100));
             advancing.pipeInput(new TestRecord<>("k", "c"));
-            standing.pipeInput("d");
-            standing.pipeInput("e");
+            fixedTime.pipeInput("d");
+            fixedTime.pipeInput("e");
             // then
             assertThat(output(driver, "out").readRecordsToList().stream()
                             .map(record -> record.value() + "@" + record.timestamp()))
@@ -370,7 +370,7 @@ final class TopologyTestDriverTest {
         return builder.build();
     }
 
-    /** Passes records on, and says when it is called. */
+    /** Forwards records, and records its calls. */
     private static final class Punctuated extends ContextualProcessor<String, String, String, String> {
         @Override
         public void init(ProcessorContext<String, String> context) {

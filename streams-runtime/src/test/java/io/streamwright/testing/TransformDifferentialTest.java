@@ -21,7 +21,7 @@ import net.jqwik.api.Provide;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
-/** Whatever comes, deletions included, transformed tables are seen as in Kafka Streams. */
+/** Transformed tables behave as in Kafka Streams for any input, including tombstones. */
 @Tag("slow")
 final class TransformDifferentialTest {
     /** Differs on purpose where rows are deleted or out of order: {@link DriverDifferentialTest} runs it with others. */
@@ -31,7 +31,7 @@ final class TransformDifferentialTest {
     record Input(int topic, String key, String value, int lateMs, String header) {}
 
     @Provide
-    Arbitrary<String> programs() {
+    Arbitrary<String> topologies() {
         return Arbitraries.of(TransformTopologies.all().keySet()).filter(name -> !name.equals(FOREIGN_KEYS));
     }
 
@@ -51,12 +51,12 @@ final class TransformDifferentialTest {
 
     @Property
     void transformedTables_areSeenAsInKafkaStreams(
-            @ForAll("programs") String program, @ForAll boolean cached, @ForAll("inputs") List<Input> inputs)
+            @ForAll("topologies") String topology, @ForAll boolean cached, @ForAll("inputs") List<Input> inputs)
             throws IOException {
         // given
         Path directory = InMemoryTempDir.create();
         try {
-            DriverComparison comparison = new DriverComparison(program, directory, cached ? "10485760" : "0", "none");
+            DriverComparison comparison = new DriverComparison(topology, directory, cached ? "10485760" : "0", "none");
             List<ProducerRecord<String, String>> records = records(inputs);
             Seen expected = comparison.theirs(records);
             // when

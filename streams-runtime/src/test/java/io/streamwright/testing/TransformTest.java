@@ -36,12 +36,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What programs with transformed tables rely on. */
 final class TransformTest {
     private final Properties settings = new Properties();
     private final StreamsBuilder builder = new StreamsBuilder();
 
-    /** What transformers went through, in order. */
+    /** The transformers' lifecycle events, in order. */
     private final List<String> life = new ArrayList<>();
 
     @TempDir(factory = InMemoryTempDir.class)
@@ -159,7 +158,7 @@ final class TransformTest {
 
     @ParameterizedTest
     @EnumSource
-    void interruption_makesTransformersAnewAndKeepsWhatIsInStores(Interruption interruption) throws IOException {
+    void interruption_recreatesTransformersAndKeepsWhatIsInStores(Interruption interruption) throws IOException {
         // given
         builder.<String, String>table("in")
                 .transformValues(counting(), Materialized.as("kept"))
@@ -171,7 +170,7 @@ final class TransformTest {
             // when
             interruption.happen(driver, directory);
             pipe(driver, "in", "a", "x", 3);
-            // then its field began anew, its store did not
+            // then its field was reset, but not its store
             assertThat(out(driver)).containsExactly("a=v1/1@1", "a=w2/2@2", "a=x3/1@3");
             assertThat(driver.<String, String>getKeyValueStore("kept").get("a")).isEqualTo("x3/1");
         }
@@ -250,7 +249,7 @@ final class TransformTest {
     }
 
     @Test
-    void context_showsTheRecordAtWorkAndTheTimeOfAPunctuation() {
+    void context_showsTheCurrentRecordAndTheTimeOfAPunctuation() {
         // given
         List<String> seen = new ArrayList<>();
         builder.<String, String>table("in")

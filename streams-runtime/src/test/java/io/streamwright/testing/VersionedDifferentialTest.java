@@ -27,7 +27,7 @@ import net.jqwik.api.Provide;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
-/** Whatever comes in whatever order, programs with versioned tables do what they do in Kafka Streams. */
+/** Topologies with versioned tables behave as in Kafka Streams, for input in any order. */
 @Tag("slow")
 final class VersionedDifferentialTest {
     /** Short, so that records come too late. */
@@ -111,12 +111,12 @@ final class VersionedDifferentialTest {
         compare("versioned stream table left join with grace", inputs, cached);
     }
 
-    private static void compare(String program, List<Input> inputs, boolean cached) throws IOException {
+    private static void compare(String topology, List<Input> inputs, boolean cached) throws IOException {
         Path directory = InMemoryTempDir.create();
         try {
             DriverComparison comparison = new DriverComparison(
-                    VersionedTopologies.withHistoryOf(RETENTION).get(program),
-                    KafkaVersionedTopologies.withHistoryOf(RETENTION).get(program),
+                    VersionedTopologies.withHistoryOf(RETENTION).get(topology),
+                    KafkaVersionedTopologies.withHistoryOf(RETENTION).get(topology),
                     directory,
                     cached ? "10485760" : "0");
             List<ProducerRecord<String, String>> records = records(inputs);

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Versioned tables in programs: what late updates do, and that nothing is lost where a task begins anew. */
+/** Versioned tables under late updates and task restarts. */
 @Tag("slow")
 final class VersionedTablesTest {
     @TempDir(factory = InMemoryTempDir.class)
@@ -286,26 +286,26 @@ final class VersionedTablesTest {
         }
     }
 
-    static Set<String> programs() {
+    static Set<String> topologies() {
         return VersionedTopologies.all().keySet();
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programs")
-    void taskThatBeginsAnewBetweenTransactions_writesWhatAnotherDoes(String program) throws IOException {
-        assertThat(run(program, 3, 1, true)).isEqualTo(run(program, 3, 1, false));
+    @MethodSource("topologies")
+    void taskThatRestartsBetweenTransactions_writesWhatAnotherDoes(String fixture) throws IOException {
+        assertThat(run(fixture, 3, 1, true)).isEqualTo(run(fixture, 3, 1, false));
     }
 
     /** From one topic, as records of several are taken in the order of time when they are taken again. */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("programs")
-    void taskThatBeginsAnewInsideTransactions_writesWhatAnotherDoes(String program) throws IOException {
-        assertThat(run(program, 1, 7, true)).isEqualTo(run(program, 1, 7, false));
+    @MethodSource("topologies")
+    void taskThatRestartsInsideTransactions_writesWhatAnotherDoes(String fixture) throws IOException {
+        assertThat(run(fixture, 1, 7, true)).isEqualTo(run(fixture, 1, 7, false));
     }
 
-    private List<String> run(String program, int topics, int recordsPerCommit, boolean interrupted) throws IOException {
+    private List<String> run(String fixture, int topics, int recordsPerCommit, boolean interrupted) throws IOException {
         StreamsBuilder builder = new StreamsBuilder();
-        VersionedTopologies.withHistoryOf(Duration.ofMillis(40)).get(program).accept(builder);
+        VersionedTopologies.withHistoryOf(Duration.ofMillis(40)).get(fixture).accept(builder);
         Random random = new Random(topics);
         Random faults = new Random(recordsPerCommit);
         List<String> written = new ArrayList<>();
@@ -320,7 +320,7 @@ final class VersionedTablesTest {
                     driver.createInputTopic(topic, new StringSerializer(), new StringSerializer())
                             .pipeInput("k" + random.nextInt(3), value, timestamp);
                 } catch (IllegalArgumentException e) {
-                    assertThat(e).hasMessageContaining("Unknown topic"); // this program does not read it
+                    assertThat(e).hasMessageContaining("Unknown topic"); // this topology does not read it
                 }
                 if (index % recordsPerCommit == recordsPerCommit - 1) {
                     driver.commit();

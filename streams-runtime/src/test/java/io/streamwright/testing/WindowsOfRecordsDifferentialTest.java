@@ -31,7 +31,7 @@ import net.jqwik.api.constraints.LongRange;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
-/** Whatever comes, aggregations in windows that are made of the records write and keep what those of Kafka Streams do. */
+/** Sliding-window and session aggregations have the same output and state as in Kafka Streams. */
 @Tag("slow")
 final class WindowsOfRecordsDifferentialTest {
 
@@ -213,7 +213,7 @@ final class WindowsOfRecordsDifferentialTest {
         }
     }
 
-    /** Only one library writes the deletion of a key that was never there, and so the changelog it is alone in. */
+    /** Only one library logs the deletion of an absent key, so a changelog with nothing else exists only there. */
     private static Map<String, Map<String, String>> filled(Map<String, Map<String, String>> changelogs) {
         Map<String, Map<String, String>> filled = new TreeMap<>(changelogs);
         filled.values().removeIf(Map::isEmpty);

@@ -31,11 +31,11 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Neither how long windows are kept nor what happens to the task changes what aggregations in windows of records write. */
+/** Neither retention nor interruptions change the output of sliding-window and session aggregations. */
 @Tag("slow")
 final class WindowsOfRecordsInvarianceTest {
 
-    /** What happens behind a record. */
+    /** An event after a record. */
     enum Event {
         NOTHING,
         COMMIT,
@@ -45,7 +45,7 @@ final class WindowsOfRecordsInvarianceTest {
         DISK_LOST
     }
 
-    /** A record of the input, and what happens behind it. */
+    /** An input record, and the event after it. */
     record Input(String key, String value, long timestamp, Event event) {}
 
     @Provide
@@ -86,7 +86,7 @@ final class WindowsOfRecordsInvarianceTest {
                 .isEqualTo(run(AggregationTopologies.sliding(sample), inputs, false));
     }
 
-    /** Kept for longer, closed sessions go on in those that late records begin; final results are the same. */
+    /** With longer retention, late records extend closed sessions. The final results are the same. */
     @Property
     void finalResultsOfSessionsThatAreKeptAsLongAsNeeded_loseNothing(
             @ForAll("samples") AggregationSample any, @ForAll("inputs") List<Input> inputs) throws IOException {
@@ -108,11 +108,11 @@ final class WindowsOfRecordsInvarianceTest {
                 sample.work(), sample.distanceMs(), sample.graceMs(), sample.inMemory(), keptForLong);
     }
 
-    private static List<String> run(Consumer<StreamsBuilder> program, List<Input> inputs, boolean interrupted)
+    private static List<String> run(Consumer<StreamsBuilder> topology, List<Input> inputs, boolean interrupted)
             throws IOException {
         Path directory = InMemoryTempDir.create();
         StreamsBuilder builder = new StreamsBuilder();
-        program.accept(builder);
+        topology.accept(builder);
         Properties settings = new Properties();
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, "app");
         settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.toString());

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** A reader without partitions, for tasks without stores. Immutable. */
+/** A reader without partitions, for tasks without stores. */
 final class NoReader implements LogReader {
     @Override
     public void assign(Collection<TopicPartition> partitions) {}

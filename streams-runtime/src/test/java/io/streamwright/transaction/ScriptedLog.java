@@ -26,11 +26,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
-/**
- * A log that notes every call of a transaction and answers as a test says.
- *
- * <p>Owner: the test.
- */
+/** A log that records every transaction call and responds as the test has scripted. */
 final class ScriptedLog implements LogClient, LogTopics, GroupMembership {
     final List<String> calls = new ArrayList<>();
     final Deque<KafkaException> openFailures = new ArrayDeque<>();

@@ -27,7 +27,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A transaction over a scripted log, and a task that notes what it is told. */
+/** A transaction on a scripted log, with a task that records its callbacks. */
 abstract class TransactionFixture {
     static final long AFTER_BACKOFF = 5_000;
     static final long TASK_TIMEOUT_MS = 60_000;

@@ -21,7 +21,7 @@ final class HandlersJobTest {
     Path home;
 
     @Test
-    void oneFailureOfEachCategory_isAnsweredAndEveryReadingIsCountedOnce() {
+    void oneFailureOfEachCategory_isHandledAndEveryReadingIsCountedOnce() {
         Outcome outcome = CommandLine.run(home, "handlers");
         assertThat(outcome.err()).isEmpty();
         assertThat(outcome.exitCode()).isZero();
@@ -43,7 +43,7 @@ final class HandlersJobTest {
     }
 
     @Test
-    void tasksThatNothingHappensTo_goOnCommitting() {
+    void tasksThatNothingHappensTo_continueCommitting() {
         List<String> others = CommandLine.run(home, "handlers")
                 .out()
                 .lines()

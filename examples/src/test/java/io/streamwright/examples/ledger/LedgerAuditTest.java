@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The audit finds what is wrong: each test spoils one thing. */
+/** Each test corrupts one thing, which the audit must find. */
 final class LedgerAuditTest {
     private static final Payments PAYMENTS = new Payments(1, 3);
     private static final long WRITTEN = 5;

@@ -24,14 +24,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
-/**
- * The context of one processor in a test: keeps what is forwarded, or hands it to the test.
- *
- * <p>Owner: one test.
- */
+/** A processor context that captures forwarded records or hands them to the test. */
 public final class FakeContext<K, V> implements ProcessorContext<K, V>, FixedKeyProcessorContext<K, V> {
 
-    /** Takes what a processor forwards; the child is null if it goes to all. */
+    /** Receives forwarded records; the child is null for a record sent to all children. */
     public interface Forwarding<K, V> {
         void forward(Record<? extends K, ? extends V> record, String child);
     }

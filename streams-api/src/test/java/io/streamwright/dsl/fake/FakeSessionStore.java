@@ -20,11 +20,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
 
-/**
- * A session store in a map of bytes, in the order of ends, starts and keys.
- *
- * <p>Owner: one test.
- */
+/** A session store in a map of bytes, in the order of ends, starts and keys. */
 public final class FakeSessionStore<K, V> implements SessionStore<K, V>, TableStore<Windowed<K>, V> {
     private final String name;
     private final Serde<K> keySerde;
@@ -153,7 +149,6 @@ public final class FakeSessionStore<K, V> implements SessionStore<K, V>, TableSt
         }
     }
 
-    /** Owner: the test. */
     private record Walk<K, V>(Iterator<KeyValue<K, V>> rest) implements KeyValueIterator<K, V> {
         @Override
         public boolean hasNext() {

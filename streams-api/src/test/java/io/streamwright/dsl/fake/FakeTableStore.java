@@ -14,11 +14,7 @@ import java.util.Map;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
 
-/**
- * A store in a map of bytes, so that what is read is never the object that was written.
- *
- * <p>Owner: one test.
- */
+/** A store of serialized entries, so that a read never returns the object that was written. */
 public final class FakeTableStore<K, V> implements TimestampedKeyValueStore<K, V>, TableStore<K, V> {
     private final String name;
     private final Serde<K> keySerde;

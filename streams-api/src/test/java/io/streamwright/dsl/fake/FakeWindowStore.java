@@ -19,11 +19,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
 
-/**
- * A window store in maps of bytes, in the order of time, that keeps everything.
- *
- * <p>Owner: one test.
- */
+/** A window store in maps of bytes, in the order of time, that keeps everything. */
 public final class FakeWindowStore<K, V> implements TimestampedWindowStore<K, V>, TableStore<Windowed<K>, V> {
     private final String name;
     private final long windowSizeMs;
@@ -145,7 +141,6 @@ public final class FakeWindowStore<K, V> implements TimestampedWindowStore<K, V>
         return true;
     }
 
-    /** Owner: the test. */
     private record Walk<K, V>(Iterator<KeyValue<K, V>> rest) implements KeyValueIterator<K, V> {
         @Override
         public boolean hasNext() {
@@ -166,7 +161,6 @@ public final class FakeWindowStore<K, V> implements TimestampedWindowStore<K, V>
         public void close() {}
     }
 
-    /** Owner: the test. */
     private record WalkOfKey<V>(Iterator<KeyValue<Long, V>> rest) implements WindowStoreIterator<V> {
         @Override
         public boolean hasNext() {

@@ -71,7 +71,7 @@ final class PendingUpdatesTest {
     }
 
     @Test
-    void rowThatWaits_isKnownDownstreamAsItWas_untilItIsPassedOn() {
+    void rowThatWaits_isKnownDownstreamAsItWas_untilItIsForwarded() {
         // given two keys that wait
         add(updates, update("first", "b", "a", 5));
         add(updates, update("first", "c", "b", 6));
@@ -116,7 +116,7 @@ final class PendingUpdatesTest {
 
     @Test
     void updateThatComesInDuringTheEmission_waitsForTheNext() {
-        // given a program that feeds back once
+        // given a topology that feeds back once
         add(updates, update("k", "a", null, 1));
         boolean[] fedBack = {false};
         context.forwardingTo((record, child) -> {

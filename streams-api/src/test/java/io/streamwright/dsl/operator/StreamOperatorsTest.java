@@ -33,7 +33,6 @@ import java.util.Optional;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.Test;
 
-/** What operators on streams make of records. */
 final class StreamOperatorsTest {
     private final FakeContext<Object, Object> context = new FakeContext<>();
     private final Record<String, String> record = withHeader(new Record<>("k", "v", 7));
@@ -92,7 +91,7 @@ final class StreamOperatorsTest {
     }
 
     @Test
-    void exceptionOfTheProgram_comesOutUnchanged() {
+    void exceptionOfUserCode_comesOutUnchanged() {
         // given
         IllegalStateException failure = new IllegalStateException("from user code");
         FixedKeyProcessor<String, String, Object> map =
@@ -133,7 +132,7 @@ final class StreamOperatorsTest {
     }
 
     @Test
-    void visitedRecord_isPassedOn() {
+    void visitedRecord_isForwarded() {
         // given
         List<String> seen = new ArrayList<>();
         FixedKeyProcessor<String, String, Object> peek =
@@ -146,7 +145,7 @@ final class StreamOperatorsTest {
     }
 
     @Test
-    void actionAtTheEndOfAStream_isDone_andNothingIsPassedOn() {
+    void actionAtTheEndOfAStream_isDone_andNothingIsForwarded() {
         // given
         List<String> seen = new ArrayList<>();
         Processor<String, String, Object, Object> end =

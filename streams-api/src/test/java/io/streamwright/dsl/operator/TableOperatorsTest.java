@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Test;
 
-/** What table operators make of updates; their numbers are cases that people met elsewhere. */
 final class TableOperatorsTest {
     private static final TableRole NOT_KEPT = new TableRole(Optional.empty(), false, false);
     private static final TableRole KEPT = new TableRole(Optional.of("rows"), false, false);
@@ -42,7 +41,7 @@ final class TableOperatorsTest {
     }
 
     @Test
-    void sameValueAgain_isStillAnUpdate_c012() {
+    void sameValueAgain_isStillAnUpdate() {
         // given
         Processor<String, String, Object, Object> table = started(SourceTable.of(KEPT_SENDING_OLD));
         // when
@@ -56,7 +55,7 @@ final class TableOperatorsTest {
     }
 
     @Test
-    void sameValueAgainWithCaching_isOneUpdateForTheTransaction_c012() {
+    void sameValueAgainWithCaching_isOneUpdateForTheTransaction() {
         // given
         Processor<String, String, Object, Object> table = started(SourceTable.of(CACHED_SENDING_OLD));
         // when
@@ -95,7 +94,7 @@ final class TableOperatorsTest {
     }
 
     @Test
-    void filterThatKnowsOldValues_sendsNoNeedlessDeletions_c030() {
+    void filterThatKnowsOldValues_sendsNoNeedlessDeletions() {
         // given
         TableRole sending = new TableRole(Optional.empty(), false, true);
         Processor<String, Change<String>, Object, Object> filter =
@@ -112,7 +111,7 @@ final class TableOperatorsTest {
     }
 
     @Test
-    void filterThatDoesNotKnowOldValues_missesNoDeletion_c030() {
+    void filterThatDoesNotKnowOldValues_missesNoDeletion() {
         // given
         Processor<String, Change<String>, Object, Object> filter =
                 started(FilterTable.<String, String>where((key, value) -> value.startsWith("a"), true, NOT_KEPT));
@@ -157,7 +156,7 @@ final class TableOperatorsTest {
     }
 
     @Test
-    void aggregate_takesTheHighestTimeAndStartsAnewAfterNull_c013() {
+    void aggregate_takesTheHighestTimeAndStartsOverAfterNull() {
         // given
         Processor<String, String, Object, Object> aggregate =
                 started(AggregateStream.<String, String, String>aggregating(
@@ -202,7 +201,7 @@ final class TableOperatorsTest {
     }
 
     @Test
-    void rowThatStaysInItsGroup_isOneUpdate_c011() {
+    void rowThatStaysInItsGroup_isOneUpdate() {
         // given
         Processor<String, Change<String>, Object, Object> regroup = started(grouping());
         // when
@@ -233,7 +232,7 @@ final class TableOperatorsTest {
     }
 
     @Test
-    void aggregateOfRows_subtractsBeforeItAdds_c011() {
+    void aggregateOfRows_subtractsBeforeItAdds() {
         // given
         Processor<String, Change<String>, Object, Object> aggregate =
                 started(AggregateTable.<String, String, String>aggregating(

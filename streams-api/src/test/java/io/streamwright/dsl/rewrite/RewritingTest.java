@@ -25,7 +25,7 @@ import java.util.Properties;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 
-/** What building makes of a program besides what descriptions show, and where Kafka Streams is not followed. */
+/** Plan rewrites that do not show in a description, and deliberate differences from Kafka Streams. */
 final class RewritingTest {
     private final StreamsBuilder builder = new StreamsBuilder();
 
@@ -37,7 +37,7 @@ final class RewritingTest {
 
     @Test
     void aggregationsBelowASharedStep_shareOneRepartitionTopic() {
-        // given a program that Kafka Streams 4.4.0 fails to build
+        // given a topology that Kafka Streams 4.4.0 fails to build
         KStream<String, String> stream = builder.<String, String>stream("in")
                 .selectKey((key, value) -> value)
                 .filter((key, value) -> value != null);
@@ -51,7 +51,7 @@ final class RewritingTest {
     }
 
     @Test
-    void joinOfAStreamWithItself_keepsRecordsOnceIfItHasNoResultsForOneRecordAlone() {
+    void joinOfAStreamWithItself_keepsRecordsOnceIfItHasNoUnmatchedResults() {
         // given joins of which Kafka Streams 4.4.0 makes an inner join, whatever they are
         KStream<String, String> stream = builder.stream("in");
         JoinWindows windows = JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofMillis(10));

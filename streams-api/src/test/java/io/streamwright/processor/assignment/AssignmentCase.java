@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
-/** An application that tasks are assigned for, as an assignor sees it. Immutable. */
+/** An application that tasks are assigned for, as an assignor sees it. */
 public record AssignmentCase(List<ProcessCase> processes, List<TaskCase> tasks, AssignmentConfigs configs)
         implements ApplicationState {
 
@@ -110,9 +110,9 @@ public record AssignmentCase(List<ProcessCase> processes, List<TaskCase> tasks, 
         return new AssignmentCase(processes, tasks, other);
     }
 
-    /** Returns the application after an answer took effect: everybody has what it got, as far behind as the lags say. */
-    public AssignmentCase after(TaskAssignment answer, long lagOfHolders, long lagOfOthers) {
-        Map<ProcessId, KafkaStreamsAssignment> assigned = byProcess(answer);
+    /** Returns the application state after an assignment took effect, with the given lags. */
+    public AssignmentCase after(TaskAssignment result, long lagOfHolders, long lagOfOthers) {
+        Map<ProcessId, KafkaStreamsAssignment> assigned = byProcess(result);
         return new AssignmentCase(
                 processes.stream()
                         .map(process -> {
@@ -140,8 +140,8 @@ public record AssignmentCase(List<ProcessCase> processes, List<TaskCase> tasks, 
                 configs);
     }
 
-    public static Map<ProcessId, KafkaStreamsAssignment> byProcess(TaskAssignment answer) {
-        return answer.assignment().stream().collect(toMap(KafkaStreamsAssignment::processId, assignment -> assignment));
+    public static Map<ProcessId, KafkaStreamsAssignment> byProcess(TaskAssignment result) {
+        return result.assignment().stream().collect(toMap(KafkaStreamsAssignment::processId, assignment -> assignment));
     }
 
     public static SortedSet<TaskId> ids(KafkaStreamsAssignment assignment, AssignedTask.Type type) {

@@ -118,7 +118,7 @@ public final class AssignmentCases {
         return assignments;
     }
 
-    /** A process while what it had is collected. */
+    /** Collects the previous tasks of a process. */
     private static final class ProcessDraft {
         private final TreeSet<TaskId> active = new TreeSet<>();
         private final TreeSet<TaskId> standby = new TreeSet<>();

@@ -82,7 +82,7 @@ class KafkaStreamsAssignmentTest {
     }
 
     @Test
-    void answer_keepsItsAssignments() {
+    void result_keepsItsAssignments() {
         KafkaStreamsAssignment assignment = KafkaStreamsAssignment.of(PROCESS, Set.of());
         assertThat(new TaskAssignor.TaskAssignment(List.of(assignment)).assignment())
                 .containsExactly(assignment);

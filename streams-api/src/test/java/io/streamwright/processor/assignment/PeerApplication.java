@@ -28,7 +28,7 @@ import org.apache.kafka.streams.processor.assignment.TaskInfo;
 import org.apache.kafka.streams.processor.assignment.TaskTopicPartition;
 import org.apache.kafka.streams.state.HostInfo;
 
-/** An application as the assignors of Kafka Streams see it, with its tasks under names of their own. Immutable. */
+/** An application as the assignors of Kafka Streams see it, with its tasks under names of their own. */
 public final class PeerApplication implements ApplicationState {
     private final AssignmentCase application;
     private final Map<io.streamwright.processor.TaskId, TaskId> names = new TreeMap<>();

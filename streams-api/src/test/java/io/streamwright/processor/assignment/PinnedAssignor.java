@@ -7,11 +7,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** The example of docs/assignment.md. Thread-safe: holds nothing. */
+/** The example of docs/assignment.md. */
 public class PinnedAssignor implements TaskAssignor {
     @Override
     public TaskAssignment assign(ApplicationState application) {
-        // what ran stays where it ran; what is new goes to the process with the most workers
+        // running tasks stay; new tasks go to the process with the most workers
         Map<ProcessId, KafkaStreamsAssignment> assignments = TaskAssignmentUtils.identityAssignment(application);
         assignments
                 .values()

@@ -22,7 +22,7 @@ import java.util.UUID;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** The steps of assignors do what those of Kafka Streams do; those that optimise are never dearer. */
+/** The assignment utilities agree with those of Kafka Streams, and their optimizations never cost more. */
 class TaskAssignmentUtilsDifferentialTest {
     private static final String NONE = "none";
     private static final String MIN_TRAFFIC = "min_traffic";
@@ -47,22 +47,22 @@ class TaskAssignmentUtilsDifferentialTest {
         AssignmentCases cases = new AssignmentCases(seed);
         AssignmentCase application = cases.draw(24, cases.configs(1, List.of(), NONE));
         PeerApplication peer = PeerApplication.of(application);
-        List<KafkaStreamsAssignment> answer =
+        List<KafkaStreamsAssignment> result =
                 new ArrayList<>(cases.assignments(application, cases.upTo(2)).values());
-        damage(answer, application, cases);
+        damage(result, application, cases);
 
-        assertThat(TaskAssignmentUtils.validateTaskAssignment(application, new TaskAssignment(answer))
+        assertThat(TaskAssignmentUtils.validateTaskAssignment(application, new TaskAssignment(result))
                         .name())
                 .isEqualTo(org.apache.kafka.streams.processor.assignment.TaskAssignmentUtils.validateTaskAssignment(
                                 peer,
                                 new org.apache.kafka.streams.processor.assignment.TaskAssignor.TaskAssignment(
-                                        answer.stream().map(peer::theirs).toList()))
+                                        result.stream().map(peer::theirs).toList()))
                         .name());
     }
 
     /** Does at most one thing wrong in the tasks, and perhaps one with the processes. */
-    private static void damage(List<KafkaStreamsAssignment> answer, AssignmentCase application, AssignmentCases cases) {
-        KafkaStreamsAssignment one = answer.get(cases.upTo(answer.size() - 1));
+    private static void damage(List<KafkaStreamsAssignment> result, AssignmentCase application, AssignmentCases cases) {
+        KafkaStreamsAssignment one = result.get(cases.upTo(result.size() - 1));
         TaskId any = application
                 .tasks()
                 .get(cases.upTo(application.tasks().size() - 1))
@@ -75,8 +75,8 @@ class TaskAssignmentUtilsDifferentialTest {
             default -> {}
         }
         switch (cases.upTo(3)) {
-            case 0 -> answer.remove(cases.upTo(answer.size() - 1));
-            case 1 -> answer.add(KafkaStreamsAssignment.of(new ProcessId(new UUID(0, 1)), Set.of()));
+            case 0 -> result.remove(cases.upTo(result.size() - 1));
+            case 1 -> result.add(KafkaStreamsAssignment.of(new ProcessId(new UUID(0, 1)), Set.of()));
             default -> {}
         }
     }
@@ -202,7 +202,7 @@ class TaskAssignmentUtilsDifferentialTest {
         }
     }
 
-    /** Equally many on each process, as many of each task, the tasks themselves where they were: nobody has a task twice. */
+    /** The counts per process and task are unchanged, active tasks have not moved, and no process has a task twice. */
     private static void assertStandbysAreWhole(
             Map<ProcessId, KafkaStreamsAssignment> before, Map<ProcessId, KafkaStreamsAssignment> after) {
         assertThat(counts(after, AssignedTask.Type.STANDBY)).isEqualTo(counts(before, AssignedTask.Type.STANDBY));

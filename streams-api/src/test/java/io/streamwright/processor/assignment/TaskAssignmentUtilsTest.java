@@ -26,7 +26,7 @@ import net.jqwik.api.Property;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/** Where the steps of assignors differ from those of Kafka Streams on purpose, and what they refuse. */
+/** Validation in the assignment utilities, and their deliberate differences from Kafka Streams. */
 class TaskAssignmentUtilsTest {
     private static final ProcessId A = new ProcessId(new UUID(0, 1));
     private static final ProcessId B = new ProcessId(new UUID(0, 2));
@@ -72,17 +72,17 @@ class TaskAssignmentUtilsTest {
         return new AssignmentConfigs(0, 1, standbys, 60_000, tags, cost, cost, strategy);
     }
 
-    /** The example of the documentation answers right. */
+    /** The example in the documentation returns a valid assignment. */
     @Property
     void documentedAssignor_isRight(@ForAll long seed) {
         AssignmentCases cases = new AssignmentCases(seed);
         AssignmentCase application = cases.draw(40, cases.configs(1, List.of(), "none"));
 
-        TaskAssignment answer = new PinnedAssignor().assign(application);
+        TaskAssignment result = new PinnedAssignor().assign(application);
 
-        assertThat(TaskAssignmentUtils.validateTaskAssignment(application, answer))
+        assertThat(TaskAssignmentUtils.validateTaskAssignment(application, result))
                 .isEqualTo(AssignmentError.NONE);
-        assertThat(answer.assignment().stream()
+        assertThat(result.assignment().stream()
                         .flatMap(assignment -> ids(assignment, AssignedTask.Type.ACTIVE).stream()))
                 .containsExactlyInAnyOrderElementsOf(application.allTasks().keySet());
     }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
  */
 final class ActiveMemberElection implements GroupParticipant {
     private static final byte FORMAT = 1;
-    private static final byte AT_WORK = 1;
+    private static final byte ACTIVE = 1;
     private static final byte REFUSED = 0;
     private static final int INTRODUCTION_BYTES = 1 + Integer.BYTES;
     private static final int NEVER = -1;
@@ -47,7 +47,7 @@ final class ActiveMemberElection implements GroupParticipant {
                 .getKey();
         Map<String, byte[]> parts = new HashMap<>();
         members.keySet()
-                .forEach(member -> parts.put(member, new byte[] {FORMAT, member.equals(chosen) ? AT_WORK : REFUSED}));
+                .forEach(member -> parts.put(member, new byte[] {FORMAT, member.equals(chosen) ? ACTIVE : REFUSED}));
         return parts;
     }
 
@@ -64,7 +64,7 @@ final class ActiveMemberElection implements GroupParticipant {
      */
     @Override
     public void assigned(int generation, byte[] part) {
-        if (part.length < 2 || part[0] != FORMAT || part[1] != AT_WORK) {
+        if (part.length < 2 || part[0] != FORMAT || part[1] != ACTIVE) {
             throw new GroupMaxSizeReachedException("group " + groupId
                     + " allows one active member and already has one: close it first, or use another application id");
         }

@@ -47,7 +47,7 @@ final class MemberIdentity implements AutoCloseable {
             }
             ProcessLock lock = attempt.lock().get();
             try {
-                return Optional.of(new MemberIdentity(readOrMake(home), lock));
+                return Optional.of(new MemberIdentity(readOrCreate(home), lock));
             } catch (IOException | RuntimeException failure) {
                 lock.close();
                 throw failure;
@@ -59,7 +59,7 @@ final class MemberIdentity implements AutoCloseable {
         }
     }
 
-    private static String readOrMake(Path home) throws IOException {
+    private static String readOrCreate(Path home) throws IOException {
         Path file = home.resolve(FILE);
         if (Files.exists(file)) {
             String kept = Files.readString(file).trim();

@@ -66,19 +66,19 @@ public record StateDirectory(Path path) {
                             + "): it must be a directory that this user may make and write to, see state.dir",
                     e);
         }
-        setRights(groupMayWrite ? "rwxrwx---" : "rwxr-x---");
+        setPermissions(groupMayWrite ? "rwxrwx---" : "rwxr-x---");
         finishDeletions();
     }
 
-    private void setRights(String wanted) {
-        PosixFileAttributeView rights = Files.getFileAttributeView(path, PosixFileAttributeView.class);
-        if (rights == null) {
+    private void setPermissions(String wanted) {
+        PosixFileAttributeView permissions = Files.getFileAttributeView(path, PosixFileAttributeView.class);
+        if (permissions == null) {
             return;
         }
         try {
-            if (!PosixFilePermissions.toString(rights.readAttributes().permissions())
+            if (!PosixFilePermissions.toString(permissions.readAttributes().permissions())
                     .equals(wanted)) {
-                rights.setPermissions(PosixFilePermissions.fromString(wanted));
+                permissions.setPermissions(PosixFilePermissions.fromString(wanted));
             }
         } catch (IOException e) {
             LOG.warn("the rights on {} stay as they are, only its owner may change them: {}", path, e.toString());

@@ -72,7 +72,7 @@ final class WatermarkPlan {
                         .allMatch(reader -> reader.inputs().size() == 1);
     }
 
-    @SuppressWarnings("ReferenceEquality") // a plan's list is replaced as a whole, and comparing it would be slow
+    @SuppressWarnings("ReferenceEquality") // a layout's list is replaced as a whole, and comparing it would be slow
     boolean isFor(List<TaskSpec> current) {
         return tasks == current;
     }

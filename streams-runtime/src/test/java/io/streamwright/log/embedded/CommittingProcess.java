@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
-/** A program that writes numbered transactions and prints how far it is. Its parent kills it. Holds nothing. */
+/** A process that writes numbered transactions and prints its progress until its parent kills it. */
 final class CommittingProcess {
     /** Printed when the log is open. */
     static final String OPEN = "open";
@@ -22,7 +22,7 @@ final class CommittingProcess {
     /** Printed when everything is done and the point was not reached. */
     static final String PASSED = "passed";
 
-    /** What it does, and when it begins to look for the point. */
+    /** The work to do, which also determines when the fault point is armed. */
     enum Doing {
         /** Commits transactions and prints the number of each, without end; looks for no point. */
         COMMIT_FOR_EVER,
@@ -39,7 +39,7 @@ final class CommittingProcess {
     private CommittingProcess() {}
 
     /**
-     * Starts the program.
+     * Starts the process.
      *
      * @param directory holds the log; what else the process needs is beside it
      * @param point where it stops for ever; nothing if it looks for no point
@@ -55,7 +55,7 @@ final class CommittingProcess {
                         .toArray(String[]::new));
     }
 
-    // ---- the program
+    // ---- the child process
 
     public static void main(String[] args) {
         Doing doing = Doing.valueOf(args[2]);
@@ -71,7 +71,7 @@ final class CommittingProcess {
         if (doing != Doing.OPEN) {
             write(transactions, doing, stop, clock);
         }
-        transactions.awaitSent(); // whoever stops at a point behind the last reply answers no more
+        transactions.awaitSent(); // blocks if the loop stopped at a point after the last reply
         System.out.println(PASSED);
     }
 

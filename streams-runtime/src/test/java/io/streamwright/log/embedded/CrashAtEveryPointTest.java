@@ -25,10 +25,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Wherever the machine crashes, each transaction is there whole or not at all, what was acknowledged is there, and what was decided
- * is completed.
- */
+/** After a crash at any point, transactions are atomic, acknowledged ones are durable, and decided ones complete. */
 @Tag("slow")
 final class CrashAtEveryPointTest {
     private static final int TRANSACTIONS = 6;
@@ -83,7 +80,7 @@ final class CrashAtEveryPointTest {
         }
     }
 
-    /** Writes what is left of all transactions; returns the last number that was acknowledged before it died. */
+    /** Writes the remaining transactions, and returns the last number acknowledged before the crash. */
     private int writeAllFrom(int firstNumber, LogClient log) {
         NumberedTransactions transactions = new NumberedTransactions(log);
         int acknowledged = firstNumber - 1;

@@ -41,10 +41,8 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Writes storage as a process leaves it that dies with many transactional ids, each in a state of its own.
  *
- * <p>A transaction has one record in each of two partitions, or of one if there is only one, and an offset of the group. Of one that is
- * to be committed the first partition has acknowledged.
- *
- * <p>Owner: one test.
+ * <p>A transaction has one record in each of two partitions, or of one if there is only one, and an offset of the
+ * group. Of one that is to be committed the first partition has acknowledged.
  */
 final class DeadLog {
     static final String TOPIC = "t";

@@ -3,11 +3,7 @@ package io.streamwright.log.embedded;
 import io.streamwright.log.embedded.execution.FaultPoints;
 import org.apache.kafka.common.KafkaException;
 
-/**
- * Throws at the n-th time of a point, and at every point after it, as a dead process does nothing any more.
- *
- * <p>Owner: one test, which runs the log by hand.
- */
+/** Simulates a crash: throws when a point is reached for the n-th time, and at every point afterwards. */
 final class DieAt implements FaultPoints {
     private final FaultPoint point;
     private int rest;

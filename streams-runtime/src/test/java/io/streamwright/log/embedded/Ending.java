@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
-/** A way in which a transaction ends, and the fault points that it passes on it. */
+/** A way to end a transaction, with the fault points that it reaches. */
 enum Ending {
     /** Its writer commits it. */
     COMMIT {
@@ -46,7 +46,7 @@ enum Ending {
             return writer;
         }
     },
-    /** Somebody else opens its transactional id. */
+    /** Another producer opens its transactional id. */
     TAKEOVER {
         @Override
         TransactionalWriter end(NumberedTransactions transactions, TransactionalWriter writer, FakeClock clock) {

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Faults of transactions that people met on other logs, here on a whole log that is run by hand. */
+/** Transaction bugs reported for other logs, tried on a complete log that the test steps. */
 @Tag("slow")
 final class FaultsMetElsewhereTest {
     private static final String ID = "w";
@@ -68,7 +68,7 @@ final class FaultsMetElsewhereTest {
         return new NumberedTransactions(open(steps, faults).client());
     }
 
-    /** Lets the log die in the end of the first transaction, with one write for each step, and keeps what is durable. */
+    /** Crashes the log while it ends the first transaction, with one write per step, and keeps the durable state. */
     private void dieInTheEnd(Ending ending, FaultPoint point) {
         DieAt death = new DieAt(point, 1);
         NumberedTransactions transactions = transactions(WriteSteps.ONE_BY_ONE, death);
@@ -78,7 +78,7 @@ final class FaultsMetElsewhereTest {
         storage = storage.afterCrash(0);
     }
 
-    /** Returns what is stored of the transactional id. */
+    /** Returns the transactional id's stored state. */
     private TransactionMetadata stored() {
         List<TransactionMetadata> found = new ArrayList<>();
         storage.forEach(StateTable.TRANSACTIONS, (key, value) -> {
@@ -123,7 +123,7 @@ final class FaultsMetElsewhereTest {
                                 Stream.of(WriteSteps.values()).map(steps -> Arguments.of(ending, point, steps))));
     }
 
-    /** Case C032, KAFKA-19999: a marker sent again by the restarted coordinator was refused for ever, and the transaction hung. */
+    /** KAFKA-19999: a marker sent again by the restarted coordinator was refused for ever, and the transaction hung. */
     @ParameterizedTest
     @MethodSource("stopsInPrepare")
     void coordinatorThatStoppedInPrepare_endsTheTransactionWhenItStartsAgain(
@@ -142,10 +142,10 @@ final class FaultsMetElsewhereTest {
         checkThatTheIdGoesOn(transactions, ending == Ending.COMMIT ? 1 : 0);
     }
 
-    /** Case C033, KAFKA-19999: so it did when the answer to a marker was lost and the marker repeated. */
+    /** KAFKA-19999: the response to a marker is lost, and the marker is resent. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 50})
-    void markerWhoseAnswerWasLost_isStoredOnce_howeverOftenItIsRepeated(int repetitions) {
+    void markerWhoseResponseWasLost_isStoredOnce_howeverOftenItIsRepeated(int repetitions) {
         // given markers that are stored, and nobody knows it
         dieInTheEnd(Ending.COMMIT, FaultPoint.BEFORE_COMPLETE);
         // when
@@ -181,7 +181,7 @@ final class FaultsMetElsewhereTest {
         storage.write(write, true);
     }
 
-    /** Case C036, KAFKA-19367: fencing a transaction of epoch 32766 raised it twice, to a negative one. */
+    /** KAFKA-19367: fencing a transaction of epoch 32766 raised it twice, to a negative one. */
     @ParameterizedTest
     @ValueSource(longs = {32_764, 32_765, 32_766, 32_767, 65_534, 2_147_483_646})
     void idTakenOverAtTheHighestEpochOfOthers_neverGetsANegativeOne(long epochBefore) {
@@ -209,7 +209,7 @@ final class FaultsMetElsewhereTest {
                 .isEqualTo(3);
     }
 
-    /** Case C041, KAFKA-9666: every attempt raised the epoch in memory, until there was none left. */
+    /** KAFKA-9666: every attempt raised the epoch in memory, until there was none left. */
     @ParameterizedTest
     @EnumSource(
             value = Ending.class,
@@ -241,10 +241,13 @@ final class FaultsMetElsewhereTest {
 
     // ---- ends that meet
 
-    /** Case C039, KAFKA-20785: a commit that came just after the abort by timeout met an illegal state, which was fatal to its thread. */
+    /**
+     * KAFKA-20785: a commit that came just after the abort by timeout met an illegal state, which was fatal to its
+     * thread.
+     */
     @ParameterizedTest
     @EnumSource(WriteSteps.class)
-    void commitThatMeetsTheTimeoutInOneRound_canBeAbortedAndWrittenAnew(WriteSteps steps) {
+    void commitThatMeetsTheTimeoutInOneIteration_canBeAbortedAndRetried(WriteSteps steps) {
         // given
         NumberedTransactions transactions = transactions(steps, FaultPoints.NONE);
         TransactionalWriter writer = transactions.openWriter();
@@ -275,7 +278,7 @@ final class FaultsMetElsewhereTest {
         checkThatTheIdGoesOn(transactions, 1);
     }
 
-    /** Case C040, KAFKA-18464: a commit, then at once an abort with nothing in it: the producer fenced itself. */
+    /** KAFKA-18464: a commit, then at once an abort with nothing in it: the producer fenced itself. */
     @ParameterizedTest
     @EnumSource(WriteSteps.class)
     void emptyAbortRightBehindACommit_succeeds_andFencesNobody(WriteSteps steps) {

@@ -25,14 +25,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Wherever a process is killed in a transaction, all of it is there or nothing, nobody waits long for what was left undone, and the
- * next transaction of the same transactional id commits.
+ * A transaction is atomic wherever its process is killed. Recovery is prompt, and the next transaction of the same
+ * transactional id commits.
  *
- * <p>A directory is used by one process after the other, each killed at the next point. Two run at a time, one for each way to write.
+ * <p>A directory is used by one process after the other, each killed at the next point. Two run at a time, one for each
+ * way to write.
  */
 @Tag("process")
 final class KilledAtEveryPointTest {
-    /** Required of the log: so long may anybody wait for the end of a transaction whose process died. */
+    /** The longest that a transaction may stay open after its process died. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
     @TempDir
@@ -92,7 +93,7 @@ final class KilledAtEveryPointTest {
         }
     }
 
-    /** A directory in which one process after the other is killed. Owner: the test. */
+    /** A directory in which one process after the other is killed. */
     private static final class KilledLog {
         private final Path directory;
         private final WriteSteps steps;

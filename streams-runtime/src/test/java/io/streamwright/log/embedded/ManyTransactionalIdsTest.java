@@ -31,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log with very many transactional ids, whatever they were doing when its process died, is open in no time. */
+/** A log with many transactional ids, in any state, reopens quickly after a crash. */
 @Tag("slow")
 final class ManyTransactionalIdsTest {
     private static final int IDS = 10_000;
@@ -115,7 +115,7 @@ final class ManyTransactionalIdsTest {
                 .collect(Collectors.groupingBy(state -> state, Collectors.counting()));
     }
 
-    /** Checks that readers and the group see what was committed, and nothing is in their way. */
+    /** Checks that readers and the group see the committed data, and that no open transaction blocks them. */
     private static void checkContents(LogClient log, int partitions, IntFunction<TransactionState> stateOf) {
         List<Integer> committed = IntStream.range(0, IDS)
                 .filter(id -> COMMITTED.contains(stateOf.apply(id)))

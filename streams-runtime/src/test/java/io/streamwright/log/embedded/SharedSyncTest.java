@@ -48,7 +48,7 @@ final class SharedSyncTest {
             for (CompletableFuture<CommitResult> commit : commits) {
                 commit.get(20, TimeUnit.SECONDS);
             }
-            // then the first write, and one or two for all that waited
+            // then the first write, and one or two for all queued requests
             assertThat(storage.syncs() - syncsBefore).isBetween(1, 3);
         }
     }

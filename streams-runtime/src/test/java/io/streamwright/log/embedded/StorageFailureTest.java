@@ -27,7 +27,7 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What happens when storage cannot write: the round fails, and the log goes on from what is stored. */
+/** A failed write fails its requests, and the log recovers from storage. */
 final class StorageFailureTest {
     private static final TopicPartition P0 = new TopicPartition("t", 0);
 
@@ -95,7 +95,7 @@ final class StorageFailureTest {
     }
 
     @Test
-    void commitWhoseAnswerIsLost_isFoundCommitted_whenTheIdIsOpenedAnew() {
+    void commitWhoseResponseIsLost_isFoundCommitted_whenTheIdIsReopened() {
         // given
         writer.begin();
         append("second");

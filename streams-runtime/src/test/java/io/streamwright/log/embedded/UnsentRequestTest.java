@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a writer does about a request that never reached the log: here the log has no room and the thread is interrupted. */
+/** A request that never reaches the log, because the queue is full and the thread is interrupted. */
 final class UnsentRequestTest {
     private static final TopicPartition P0 = new TopicPartition("t", 0);
     /** Room for one request. */
@@ -82,7 +82,7 @@ final class UnsentRequestTest {
     private void whileNothingCanBeSent(Runnable what) throws Exception {
         other.begin();
         append(other, "other");
-        // A reply to a question: everything before it is written, so that the gate stops nothing but the commit.
+        // A round trip flushes all earlier requests, so that the gate blocks only the commit.
         log.topics().committedOffsets("nobody", Set.of(P0));
         CountDownLatch gate = storage.closeGate();
         CompletableFuture<CommitResult> otherCommit = other.commit();

@@ -10,7 +10,7 @@ import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 
-/** What a broker holds for its users. */
+/** Reads a broker's user-visible state. */
 final class BrokerContents {
     private BrokerContents() {}
 

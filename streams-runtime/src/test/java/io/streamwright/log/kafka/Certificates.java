@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A broker's certificate, signed by itself, and what clients need to trust it; made by the JDK's {@code keytool}. Immutable.
+ * A self-signed broker certificate, made by the JDK's {@code keytool}.
  *
- * @param keys the broker's store of keys
- * @param trust what clients trust: the broker
- * @param otherTrust what a mistaken client trusts: somebody else
+ * @param keys the broker's keystore
+ * @param trust a truststore with that certificate
+ * @param otherTrust a truststore with an unrelated certificate
  */
 record Certificates(Path keys, Path trust, Path otherTrust) {
     private static final String PASSWORD = "a password of stores";

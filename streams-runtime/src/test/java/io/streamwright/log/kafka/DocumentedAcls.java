@@ -14,7 +14,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The rights that the guide says an application needs, as its commands give them. Holds nothing. */
+/** The ACLs that the commands in the guide grant to an application. */
 public final class DocumentedAcls {
     private static final Pattern OPERATION = Pattern.compile("--operation (\\w+)");
     private static final Pattern RESOURCE = Pattern.compile("--(topic|group|transactional-id) (\\S+)");

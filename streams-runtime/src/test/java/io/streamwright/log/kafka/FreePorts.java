@@ -23,7 +23,7 @@ final class FreePorts {
 
     private FreePorts() {}
 
-    /** Returns a port at which nobody listens. */
+    /** Returns an unused port. */
     static int next() {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             int port = FIRST + NEXT.getAndIncrement() % (END - FIRST);

@@ -168,7 +168,7 @@ public final class KafkaBroker implements AutoCloseable {
         all.put("transaction.state.log.min.isr", "1");
         all.put("transaction.state.log.num.partitions", "2");
         all.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "250");
-        // After a kill the controller takes the broker back when the old one's session is over.
+        // A killed broker can register again once its old session has expired.
         all.put("broker.session.timeout.ms", "1500");
         all.put("broker.heartbeat.interval.ms", "300");
         all.put("group.initial.rebalance.delay.ms", "0");
@@ -229,7 +229,7 @@ public final class KafkaBroker implements AutoCloseable {
         }
     }
 
-    /** The port of another process opens at a moment that nobody tells: this waits a little, or until the process ends. */
+    /** Waits briefly, or until the process exits. No event signals that its port has opened. */
     private void pause() {
         try {
             process.waitFor(50, TimeUnit.MILLISECONDS);
@@ -273,7 +273,7 @@ public final class KafkaBroker implements AutoCloseable {
         kill();
     }
 
-    /** Ends its process without warning; what the broker acknowledged stays. */
+    /** Kills the process. Acknowledged data survives. */
     public void kill() {
         process.destroyForcibly();
         try {

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a broker can be made to answer, by the category that the engine acts on; and what members live through. */
+/** The categories of errors from a real broker, and the failures that a group member survives. */
 @Tag("broker")
 final class KafkaFailureTest {
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -69,7 +69,7 @@ final class KafkaFailureTest {
     }
 
     @Test
-    void secondWriterOfAnId_makesTheFirstOpenAnew() {
+    void secondWriterOfAnId_makesTheFirstReopen() {
         TransactionalWriter old = writer();
         begin(old, "old");
         writer();
@@ -103,7 +103,7 @@ final class KafkaFailureTest {
     }
 
     @Test
-    void commitThatGetsNoAnswer_hasAnUnknownOutcome_andOpeningTheIdDecidesIt() {
+    void commitThatGetsNoResponse_hasAnUnknownOutcome_andOpeningTheIdDecidesIt() {
         TransactionalWriter writer =
                 log.openWriter(new WriterOptions(name, Duration.ofMinutes(1), Duration.ofSeconds(2)));
         begin(writer, "a");
@@ -128,7 +128,7 @@ final class KafkaFailureTest {
 
     /** A producer may cling to a batch for the deleted topic for its {@code delivery.timeout.ms}, also when it is to abort. */
     @Test
-    void topicDeletedInMidTransaction_canBeAborted_andTheWriterGoesOn() {
+    void topicDeletedInMidTransaction_canBeAborted_andTheWriterContinues() {
         log.topics().create(new TopicSpec(name + "-other", 1, Map.of()));
         Map<String, String> haste =
                 Map.of("producer.delivery.timeout.ms", "2000", "producer.request.timeout.ms", "1000");
@@ -177,7 +177,7 @@ final class KafkaFailureTest {
     }
 
     @Test
-    void recordAboveTheProducersLimit_isRefused_andTheTransactionGoesOn() {
+    void recordAboveTheProducersLimit_isRefused_andTheTransactionContinues() {
         try (LogClient limited = Logs.open(broker.address(), Map.of("producer.max.request.size", "1000"))) {
             TransactionalWriter writer = limited.openWriter(new WriterOptions(name, Duration.ofMinutes(1), LONG));
             writer.begin();
@@ -281,7 +281,7 @@ final class KafkaFailureTest {
         return ErrorClassifier.standard().classify(failure, api);
     }
 
-    /** A participant whose state cannot be opened on this machine. Immutable. */
+    /** A participant whose state cannot be opened on this machine. */
     private static final class Speechless implements GroupParticipant {
         @Override
         public byte[] introduce() {

@@ -7,7 +7,7 @@ import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
 
-/** Runs in a broker, which takes the metrics of clients if it has one; forgets them. Thread-safe: holds nothing. */
+/** Runs in a broker, which takes the metrics of clients if it has one; forgets them. */
 public final class MetricsReceiver implements MetricsReporter, ClientTelemetryExporterProvider {
     @Override
     public ClientTelemetryExporter clientTelemetryExporter() {

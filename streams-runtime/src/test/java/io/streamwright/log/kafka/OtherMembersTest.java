@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.junit.jupiter.api.Test;
 
-/** Members that keep another out of the group are waited for as long as they can be there without being at work. */
+/** Members that block a join are awaited for as long as the session of a stopped member can last. */
 final class OtherMembersTest {
     private final InconsistentGroupProtocolException refusal =
             new InconsistentGroupProtocolException("as a broker says it");
@@ -32,7 +32,7 @@ final class OtherMembersTest {
     }
 
     @Test
-    void membersAtWork_endTheWaitWithTheirNames() {
+    void runningMembers_endTheWaitWithTheirNames() {
         OtherMembers others = others(Duration.ofSeconds(6));
         others.met(refusal);
         now = now.plusSeconds(60);
@@ -58,7 +58,7 @@ final class OtherMembersTest {
     }
 
     @Test
-    void membersThatComeBack_areWaitedForAnew() {
+    void membersThatComeBack_areWaitedForAgain() {
         OtherMembers others = others(Duration.ofSeconds(6));
         others.met(refusal);
         others.gone();

@@ -27,14 +27,9 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
-/**
- * A broker that lets its user in by TLS and a password (SCRAM), and do what access control lists say; its other listener, which is
- * open, belongs to the test, that may do everything.
- *
- * <p>Thread-safe: the admin client is, and the rest does not change.
- */
+/** A broker with TLS, SCRAM and ACLs. The test administers it through a second, unrestricted listener. Thread-safe. */
 public final class SecuredBroker implements AutoCloseable {
-    /** Who has no rights but those that a test gives. */
+    /** A user with only the ACLs that a test grants. */
     public static final String USER = "streams-user";
 
     private static final String PASSWORD = "a password of the user";
@@ -53,7 +48,7 @@ public final class SecuredBroker implements AutoCloseable {
     }
 
     /**
-     * Starts it, with its user and without any rights.
+     * Starts it, with its user and without any ACLs.
      *
      * @param directory takes the certificates
      */
@@ -87,7 +82,7 @@ public final class SecuredBroker implements AutoCloseable {
         return broker;
     }
 
-    /** Returns the address at which users are asked who they are. */
+    /** Returns the address of the authenticated listener. */
     public String address() {
         return "127.0.0.1:" + port;
     }
@@ -102,7 +97,7 @@ public final class SecuredBroker implements AutoCloseable {
         return settings;
     }
 
-    /** Returns the settings of trust of a client that trusts somebody else. */
+    /** Returns truststore settings that do not trust this broker. */
     public Map<String, String> mistakenTrust() {
         return certificates.ofMistakenClient();
     }
@@ -121,11 +116,11 @@ public final class SecuredBroker implements AutoCloseable {
     }
 
     /** Lets the user do this and nothing else; returns when it holds. */
-    public void allowOnly(Collection<AclBinding> rights) {
+    public void allowOnly(Collection<AclBinding> acls) {
         AclBindingFilter own = new AclBindingFilter(
                 ResourcePatternFilter.ANY,
                 new AccessControlEntryFilter("User:" + USER, null, AclOperation.ANY, AclPermissionType.ANY));
-        Set<AclBinding> wanted = Set.copyOf(rights);
+        Set<AclBinding> wanted = Set.copyOf(acls);
         Set<AclBinding> had =
                 Set.copyOf(KafkaFailures.await(admin.describeAcls(own).values()));
         KafkaFailures.await(admin.createAcls(
@@ -136,7 +131,7 @@ public final class SecuredBroker implements AutoCloseable {
                         .map(AclBinding::toFilter)
                         .toList())
                 .all());
-        // The broker answers by what it goes by itself.
+        // The broker reports the ACLs that it enforces.
         await().atMost(APPLIED_LIMIT)
                 .until(() -> Set.copyOf(
                                 KafkaFailures.await(admin.describeAcls(own).values()))

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** One regular expression matches what several would. */
+/** A combined regular expression matches the union of its parts. */
 final class TopicPatternsTest {
     @Test
     void namesAreTakenAsTheyAre_andExpressionsKeepTheirFlags() {

@@ -7,13 +7,11 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
 import java.time.Duration;
 
-/**
- * What happens in a shop: how often each article was bought, how much each customer bought in each ten seconds, and where customers live.
- */
+/** A shop's topology: purchases per article, spending per customer in ten-second windows, and customers' locations. */
 public final class Shop {
     private Shop() {}
 
-    /** Adds the program, whose topics begin with a prefix. */
+    /** Adds the topology, whose topics begin with a prefix. */
     public static void addTo(StreamsBuilder builder, String prefix) {
         KStream<String, String> purchases = builder.stream(prefix + "purchases");
         purchases

@@ -15,13 +15,13 @@ import java.time.Duration;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
-/** What a till knows: visits of customers, final turnovers, which purchases were paid, and who has made them. */
+/** A till's topology: customer visits, final turnovers, and paid purchases with their customers. */
 public final class Till {
     private static final Duration TEN = Duration.ofSeconds(10);
 
     private Till() {}
 
-    /** Adds the program, whose topics begin with a prefix. */
+    /** Adds the topology, whose topics begin with a prefix. */
     public static void addTo(StreamsBuilder builder, String prefix) {
         KStream<String, String> purchases = builder.stream(prefix + "purchases");
         purchases

@@ -54,7 +54,6 @@ public final class BranchAccounts {
         return streams;
     }
 
-    /** Returns the program. */
     public static Topology topology() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.addStateStore(

@@ -58,7 +58,6 @@ public final class PageVisits {
         return streams;
     }
 
-    /** Returns the program. */
     public static Topology topology() {
         StreamsBuilder builder = new StreamsBuilder();
         TimestampExtractor timeOfView =

@@ -53,7 +53,6 @@ public final class OrderFulfilment {
         return streams;
     }
 
-    /** Returns the program. */
     public static Topology topology() {
         StreamsBuilder builder = new StreamsBuilder();
         KTable<String, String> customers =

@@ -17,7 +17,7 @@ import io.streamwright.kstream.Windowed;
 import java.time.Duration;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** What {@code docs/dsl.md} shows of aggregations. Thread-safe: holds nothing. */
+/** The aggregation examples of {@code docs/dsl.md}. */
 final class AggregationRecipes {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration GRACE = Duration.ofSeconds(10);

@@ -32,19 +32,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What {@code docs/dsl.md} shows runs, and it leaves no operator out. */
+/** The examples of {@code docs/dsl.md} run, and cover every operator. */
 final class DslGuideTest {
     private static final List<String> TOPICS = List.of("in1", "in2", "orders", "customers", "products", "prices");
 
     static List<String> recipes() {
-        return List.copyOf(programs().keySet());
+        return List.copyOf(topologies().keySet());
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("recipes")
     void recipe_runsAndWrites(String name) {
         StreamsBuilder builder = new StreamsBuilder();
-        programs().get(name).accept(builder);
+        topologies().get(name).accept(builder);
         try (TopologyTestDriver driver = new TopologyTestDriver(builder.build(), settings())) {
             for (long second = 0; second < 4; second++) {
                 for (String topic : TOPICS) {
@@ -62,46 +62,46 @@ final class DslGuideTest {
         return builder.build().describe().toString().matches("(?s).*topics: \\[[^\\]]*\\b" + topic + "\\b.*");
     }
 
-    private static Map<String, Consumer<StreamsBuilder>> programs() {
-        Map<String, Consumer<StreamsBuilder>> programs = new TreeMap<>();
-        programs.put("sources", StreamRecipes::sources);
-        programs.put("filters", builder -> StreamRecipes.filters(in(builder)));
-        programs.put("values", builder -> StreamRecipes.values(in(builder)));
-        programs.put("keys", builder -> StreamRecipes.keys(in(builder)));
-        programs.put("looks", builder -> StreamRecipes.looks(in(builder)));
-        programs.put("branches", builder -> StreamRecipes.branches(in(builder)));
-        programs.put("ends", builder -> StreamRecipes.ends(in(builder)));
-        programs.put("processors", builder -> StreamRecipes.processors(in(builder)));
-        programs.put("groups", builder -> AggregationRecipes.groups(in(builder)));
-        programs.put("tables", builder -> AggregationRecipes.tables(builder.table("in1")));
-        programs.put(
+    private static Map<String, Consumer<StreamsBuilder>> topologies() {
+        Map<String, Consumer<StreamsBuilder>> topologies = new TreeMap<>();
+        topologies.put("sources", StreamRecipes::sources);
+        topologies.put("filters", builder -> StreamRecipes.filters(in(builder)));
+        topologies.put("values", builder -> StreamRecipes.values(in(builder)));
+        topologies.put("keys", builder -> StreamRecipes.keys(in(builder)));
+        topologies.put("looks", builder -> StreamRecipes.looks(in(builder)));
+        topologies.put("branches", builder -> StreamRecipes.branches(in(builder)));
+        topologies.put("ends", builder -> StreamRecipes.ends(in(builder)));
+        topologies.put("processors", builder -> StreamRecipes.processors(in(builder)));
+        topologies.put("groups", builder -> AggregationRecipes.groups(in(builder)));
+        topologies.put("tables", builder -> AggregationRecipes.tables(builder.table("in1")));
+        topologies.put(
                 "windows", builder -> AggregationRecipes.windows(in(builder).groupByKey()));
-        programs.put(
+        topologies.put(
                 "sessions", builder -> AggregationRecipes.sessions(in(builder).groupByKey()));
-        programs.put(
+        topologies.put(
                 "final results",
                 builder -> AggregationRecipes.finalResults(in(builder).groupByKey()));
-        programs.put("slower", builder -> AggregationRecipes.slower(builder.table("in1")));
-        programs.put(
+        topologies.put("slower", builder -> AggregationRecipes.slower(builder.table("in1")));
+        topologies.put(
                 "cogroups",
                 builder -> AggregationRecipes.cogroups(
                         in(builder).groupByKey(),
                         other(builder)
                                 .mapValues(text -> (long) text.length())
                                 .groupByKey(Grouped.with(Serdes.String(), Serdes.Long()))));
-        programs.put("joins of streams", builder -> JoinRecipes.streams(in(builder), other(builder)));
-        programs.put("joins with tables", builder -> JoinRecipes.streamWithTable(in(builder), builder.table("in2")));
-        programs.put("joins with global tables", builder -> JoinRecipes.streamWithGlobalTable(builder, in(builder)));
-        programs.put("joins of tables", builder -> JoinRecipes.tables(builder.table("in1"), builder.table("in2")));
-        programs.put(
+        topologies.put("joins of streams", builder -> JoinRecipes.streams(in(builder), other(builder)));
+        topologies.put("joins with tables", builder -> JoinRecipes.streamWithTable(in(builder), builder.table("in2")));
+        topologies.put("joins with global tables", builder -> JoinRecipes.streamWithGlobalTable(builder, in(builder)));
+        topologies.put("joins of tables", builder -> JoinRecipes.tables(builder.table("in1"), builder.table("in2")));
+        topologies.put(
                 "joins by foreign keys",
                 builder -> JoinRecipes.foreignKeys(builder.table("in1"), builder.table("in2")));
-        programs.put("steps of tables", builder -> JoinRecipes.tableSteps(builder.table("in1")));
-        programs.put("versions", builder -> JoinRecipes.versions(builder, in(builder)));
-        programs.put("distinct", builder -> LimitedStateRecipes.distinct(in(builder)));
-        programs.put("headers in stores", LimitedStateRecipes::headers);
-        programs.put("time to live", builder -> LimitedStateRecipes.timeToLive(in(builder)));
-        return programs;
+        topologies.put("steps of tables", builder -> JoinRecipes.tableSteps(builder.table("in1")));
+        topologies.put("versions", builder -> JoinRecipes.versions(builder, in(builder)));
+        topologies.put("distinct", builder -> LimitedStateRecipes.distinct(in(builder)));
+        topologies.put("headers in stores", LimitedStateRecipes::headers);
+        topologies.put("time to live", builder -> LimitedStateRecipes.timeToLive(in(builder)));
+        return topologies;
     }
 
     private static KStream<String, String> in(StreamsBuilder builder) {

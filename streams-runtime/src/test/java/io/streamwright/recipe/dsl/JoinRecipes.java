@@ -10,7 +10,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.state.Stores;
 import java.time.Duration;
 
-/** What {@code docs/dsl.md} shows of joins and of tables. Thread-safe: holds nothing. */
+/** The join and table examples of {@code docs/dsl.md}. */
 final class JoinRecipes {
     private JoinRecipes() {}
 

@@ -9,7 +9,7 @@ import io.streamwright.state.Stores;
 import java.time.Duration;
 import org.apache.kafka.common.utils.Bytes;
 
-/** What {@code docs/dsl.md} shows of state that ends, and of what it keeps. Thread-safe: holds nothing. */
+/** The examples of bounded state in {@code docs/dsl.md}. */
 final class LimitedStateRecipes {
     private LimitedStateRecipes() {}
 

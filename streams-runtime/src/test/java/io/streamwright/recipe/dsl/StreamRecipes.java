@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** What {@code docs/dsl.md} shows of streams. Thread-safe: holds nothing. */
+/** The stream examples of {@code docs/dsl.md}. */
 final class StreamRecipes {
     private StreamRecipes() {}
 

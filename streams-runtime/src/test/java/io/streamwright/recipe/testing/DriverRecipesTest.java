@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What {@code docs/testing.md} shows. */
+/** The examples of {@code docs/testing.md}. */
 class DriverRecipesTest {
     // recipe: begin
     private TopologyTestDriver driver;

@@ -55,7 +55,7 @@ final class AbandonedStateTest {
     }
 
     @Test
-    void taskThatComesBack_keepsIt_andTimeCountsAnew() {
+    void taskThatComesBack_keepsIt_andTheDelayRestarts() {
         state.tasksHere(Set.of(HERE));
         state.look();
         clock.advance(DELAY);
@@ -100,7 +100,7 @@ final class AbandonedStateTest {
         return Set.of(names);
     }
 
-    /** Stands still until the test moves it. Owner: the test. */
+    /** Stands still until the test moves it. */
     private static final class HandClock implements Clock {
         private long nowNanos;
 

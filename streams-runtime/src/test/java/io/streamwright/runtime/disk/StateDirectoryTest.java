@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is deleted when an application starts, and who may write. */
+/** Cleanup at startup, and directory permissions. */
 final class StateDirectoryTest {
     private static final long NOW_MS = 1_700_000_000_000L;
 
@@ -97,14 +97,14 @@ final class StateDirectoryTest {
         assumeThat(directory.path().getFileSystem().supportedFileAttributeViews())
                 .contains("posix");
         directory.prepare(false);
-        assertThat(rights()).isEqualTo("rwxr-x---");
+        assertThat(permissions()).isEqualTo("rwxr-x---");
         directory.prepare(true);
-        assertThat(rights()).isEqualTo("rwxrwx---");
+        assertThat(permissions()).isEqualTo("rwxrwx---");
     }
 
-    /** Whoever may not change them may still write there, as others of the same group do. */
+    /** A user who cannot change the permissions may still have write access through the group. */
     @Test
-    void directoryWhoseRightsCannotBeChanged_isUsedAsItIs() {
+    void directoryWhosePermissionsCannotBeChanged_isUsedAsItIs() {
         Path ofTheSystem = Path.of("/proc/self/task");
         assumeThat(ofTheSystem).isDirectory();
         assertThatCode(() -> new StateDirectory(ofTheSystem).prepare(true)).doesNotThrowAnyException();
@@ -123,7 +123,7 @@ final class StateDirectoryTest {
             assertThat(valueInStore(parent)).isEqualTo("value");
             Path state = parent.resolve("deleted-in-part");
 
-            Path aside = StateDirectory.putAside(state.resolve("0_0")); // and there whoever deletes it is killed
+            Path aside = StateDirectory.putAside(state.resolve("0_0")); // and the deleting process is killed here
 
             assertThat(valueInStore(parent)).isEqualTo("value");
             assertThat(aside).doesNotExist();
@@ -147,7 +147,7 @@ final class StateDirectoryTest {
         }
     }
 
-    private String rights() throws IOException {
+    private String permissions() throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.path()));
     }
 

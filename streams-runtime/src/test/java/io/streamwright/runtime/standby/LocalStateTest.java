@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an instance says of the state that lies on its disk. */
+/** An instance's report of the state on its disk. */
 final class LocalStateTest {
     private static final TaskId TASK = new TaskId(0, 0);
 
@@ -53,9 +53,9 @@ final class LocalStateTest {
         assertThat(openings).isEmpty();
     }
 
-    /** An instance that the group forgets closes its tasks between two rounds: none of them finds the tasks at work. */
+    /** An evicted instance closes its tasks between two rebalances, so neither sees them running. */
     @Test
-    void stateOfATaskThatRanMeanwhile_isLookedAtAnew() {
+    void stateOfATaskThatRanMeanwhile_isLookedAtAgain() {
         state.positions(Set.of());
 
         state.changed(TASK);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What tasks have consumed is dropped now and then, by somebody who has the time. */
+/** Consumed repartition records are deleted periodically in the background. */
 final class RepartitionPurgeTest {
     private static final long INTERVAL_MS = 100;
     private static final TaskId TASK = new TaskId(1, 0);

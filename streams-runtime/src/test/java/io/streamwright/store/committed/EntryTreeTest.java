@@ -18,7 +18,7 @@ import net.jqwik.api.Tuple;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 
-/** A tree is a sorted map, and stays what it was. */
+/** A tree is an immutable sorted map. */
 final class EntryTreeTest {
     enum Kind {
         PUT,

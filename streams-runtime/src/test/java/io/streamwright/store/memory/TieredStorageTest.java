@@ -35,7 +35,7 @@ final class TieredStorageTest {
     private long nowMs;
 
     @Test
-    void storeThatFits_answersLookUpsAndScansWithoutTheDisk() {
+    void storeThatFits_servesLookUpsAndScansWithoutTheDisk() {
         try (TieredStorage storage = open(disk, AMPLE)) {
             commit(storage, 0, 10_000, 1);
             disk.reads.set(0);

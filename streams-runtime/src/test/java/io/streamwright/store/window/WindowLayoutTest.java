@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Where windows lie twice, a walk by key and one by time meet nothing but what they look for. */
+/** With two indexes, scans by key and by time read only matching entries. */
 final class WindowLayoutTest {
     private static final long RETENTION_MS = 1_000_000;
     private static final byte[] KEY = {1};

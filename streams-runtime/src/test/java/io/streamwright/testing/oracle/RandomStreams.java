@@ -22,7 +22,7 @@ final class RandomStreams {
     private final List<String> listing;
     private final List<Node> nodes = new ArrayList<>();
 
-    /** What has happened to the order of a stream's records. */
+    /** The ordering guarantee of a stream's records. */
     enum Trait {
         REKEYED,
         MERGED,

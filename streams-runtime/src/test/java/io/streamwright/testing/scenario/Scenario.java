@@ -17,10 +17,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * A program in the test driver, with records and results written as text: {@code S(k,v)@5} is a record for topic S with key k, value v
- * and timestamp 5, {@code k=v@5} a result on topic {@code out}; {@code null} is null. Caching is off unless a setting says otherwise.
- *
- * <p>Owner: one test.
+ * A topology in the test driver, with records and results written as text: {@code S(k,v)@5} is a record for topic S
+ * with key k, value v and timestamp 5, {@code k=v@5} a result on topic {@code out}; {@code null} is null. Caching is
+ * off unless a setting says otherwise.
  */
 final class Scenario implements AutoCloseable {
     private static final Pattern RECORD = Pattern.compile("(\\w+)\\(([^,]*),(.*)\\)@(-?\\d+)");
@@ -31,10 +30,10 @@ final class Scenario implements AutoCloseable {
     /**
      * Opens the driver.
      *
-     * @param program fills the builder
+     * @param fixture fills the builder
      * @param settings names and values, by turns; over string serdes and no caching
      */
-    Scenario(Consumer<StreamsBuilder> program, String... settings) {
+    Scenario(Consumer<StreamsBuilder> fixture, String... settings) {
         Properties properties = new Properties();
         properties.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class.getName());
         properties.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.StringSerde.class.getName());
@@ -43,7 +42,7 @@ final class Scenario implements AutoCloseable {
             properties.put(settings[name], settings[name + 1]);
         }
         StreamsBuilder builder = new StreamsBuilder();
-        program.accept(builder);
+        fixture.accept(builder);
         Topology topology = builder.build(properties);
         driver = new TopologyTestDriver(topology, properties, Instant.EPOCH);
         out = driver.createOutputTopic("out", new StringDeserializer(), new StringDeserializer());
@@ -66,7 +65,7 @@ final class Scenario implements AutoCloseable {
         return results();
     }
 
-    /** Lets the wall clock go on, and returns all results since the last call. */
+    /** Advances the wall clock, and returns all results since the last call. */
     List<String> afterWaiting(Duration time) {
         driver.advanceWallClockTime(time);
         return results();

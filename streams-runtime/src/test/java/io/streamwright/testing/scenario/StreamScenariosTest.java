@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What happened to people's windows, aggregates and joins of streams, and what is right. */
+/** Problems with windows, aggregates and stream joins that users of other engines have reported. */
 final class StreamScenariosTest {
     private static final ValueJoiner<String, String, String> PLUS = (left, right) -> left + "+" + right;
 
@@ -43,7 +43,7 @@ final class StreamScenariosTest {
                 .to("out");
     }
 
-    /** C004, KAFKA-19536: an out-of-order record was taken for unmatched before its grace had run out, and matched later. */
+    /** KAFKA-19536: an out-of-order record was taken for unmatched before its grace had run out, and matched later. */
     @Test
     void leftJoin_waitsForTheGracePeriod() {
         JoinWindows windows = JoinWindows.ofTimeDifferenceAndGrace(Duration.ofMillis(100), Duration.ofMillis(50));
@@ -54,7 +54,7 @@ final class StreamScenariosTest {
         }
     }
 
-    /** C005, KAFKA-10847: records were unmatched at once, and matched later. */
+    /** KAFKA-10847: records were unmatched at once, and matched later. */
     @Test
     void leftJoin_isDecidedOnTheMillisecond() {
         try (Scenario scenario = new Scenario(joins(JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofMillis(100))))) {
@@ -65,9 +65,9 @@ final class StreamScenariosTest {
         }
     }
 
-    /** C008, KIP-962: joins lost records without a word, and a null key broke the repartition step. */
+    /** KIP-962: joins lost records without a word, and a null key broke the repartition step. */
     @Test
-    void recordWithoutAKey_isAloneInAnOuterJoinAndDroppedInAnInnerOne() {
+    void recordWithoutAKey_isUnmatchedInAnOuterJoinAndDroppedInAnInnerOne() {
         Consumer<StreamsBuilder> withTable = builder -> {
             KTable<String, String> table = builder.table("T");
             KStream<String, String> stream = builder.stream("S");
@@ -99,9 +99,9 @@ final class StreamScenariosTest {
         }
     }
 
-    /** C013, KAFKA-7492: people guessed what a null from an aggregator means. */
+    /** KAFKA-7492: people guessed what a null from an aggregator means. */
     @Test
-    void aggregatorThatReturnsNull_deletesAndTheNextOneStartsAnew() {
+    void aggregatorThatReturnsNull_deletesAndTheNextOneStartsOver() {
         String[] records = {"S(k,a)@1", "S(k,null)@2", "S(k,b)@0", "S(k,del)@3", "S(k,c)@4", "S(null,x)@5"};
         Consumer<StreamsBuilder> aggregate = builder -> builder.<String, String>stream("S")
                 .groupByKey()
@@ -129,7 +129,7 @@ final class StreamScenariosTest {
                 .count());
     }
 
-    /** C014, KAFKA-3784, KAFKA-7222: off by one at the start, the end and the grace of a window. */
+    /** KAFKA-3784, KAFKA-7222: off by one at the start, the end and the grace of a window. */
     @Test
     void windows_takeTheirLastMillisecondAndNotTheNext() {
         Duration size = Duration.ofMillis(10);
@@ -151,29 +151,29 @@ final class StreamScenariosTest {
         }
     }
 
-    /** C016, KAFKA-8289: a merged session was seen beside those that it was made of. */
+    /** KAFKA-8289: a merged session was seen beside those that it was made of. */
     @Test
     void mergedSession_comesBehindTheDeletionsOfItsParts() {
-        Consumer<StreamsBuilder> program = builder -> write(builder.<String, String>stream("S")
+        Consumer<StreamsBuilder> topology = builder -> write(builder.<String, String>stream("S")
                 .groupByKey()
                 .windowedBy(SessionWindows.ofInactivityGapAndGrace(Duration.ofMillis(5), Duration.ofMillis(100)))
                 .reduce((sum, value) -> sum + value));
-        try (Scenario scenario = new Scenario(program)) {
+        try (Scenario scenario = new Scenario(topology)) {
             assertThat(scenario.after("S(k,A)@0", "S(k,C)@8")).containsExactly("k[0,0)=A@0", "k[8,8)=C@8");
             assertThat(scenario.after("S(k,B)@4")).containsExactly("k[0,0)=null@0", "k[8,8)=null@8", "k[0,8)=ACB@8");
         }
     }
 
-    /** C018: people waited for the wall clock, and suppress emitted nothing. */
+    /** People waited for the wall clock, and suppress emitted nothing. */
     @Test
     void suppressedResults_comeWhenStreamTimeClosesTheirWindow() {
         TimeWindows windows = TimeWindows.ofSizeAndGrace(Duration.ofMillis(10), Duration.ofMillis(5));
-        Consumer<StreamsBuilder> program = builder -> write(builder.<String, String>stream("S")
+        Consumer<StreamsBuilder> topology = builder -> write(builder.<String, String>stream("S")
                 .groupByKey()
                 .windowedBy(windows)
                 .count()
                 .suppress(Suppressed.untilWindowCloses(BufferConfig.unbounded())));
-        try (Scenario scenario = new Scenario(program)) {
+        try (Scenario scenario = new Scenario(topology)) {
             assertThat(scenario.after("S(b,v)@2", "S(a,v)@1", "S(a,v)@9", "S(a,v)@14"))
                     .isEmpty();
             assertThat(scenario.afterWaiting(Duration.ofSeconds(100))).isEmpty();
@@ -184,7 +184,7 @@ final class StreamScenariosTest {
         }
     }
 
-    /** C019: windows that closed while time jumped were never emitted. */
+    /** Windows that closed while time jumped were never emitted. */
     @ParameterizedTest
     @EnumSource(Materialized.StoreType.class)
     void finalResults_areNotLostWhenTimeJumps(Materialized.StoreType type) {
@@ -199,8 +199,8 @@ final class StreamScenariosTest {
                 .windowedBy(windows)
                 .count(Materialized.as(type))
                 .suppress(Suppressed.untilWindowCloses(BufferConfig.unbounded())));
-        for (Consumer<StreamsBuilder> program : List.of(emitting, suppressing)) {
-            try (Scenario scenario = new Scenario(program)) {
+        for (Consumer<StreamsBuilder> topology : List.of(emitting, suppressing)) {
+            try (Scenario scenario = new Scenario(topology)) {
                 assertThat(scenario.after("S(a,v)@1")).isEmpty();
                 scenario.afterWaiting(Duration.ofSeconds(2));
                 assertThat(scenario.after("S(z,v)@60001")).containsExactly("a[0,60000)=1@1");
@@ -214,7 +214,7 @@ final class StreamScenariosTest {
         }
     }
 
-    /** C022, KIP-328: the heap filled up, or the application died without saying which operator and limit. */
+    /** KIP-328: the heap filled up, or the application died without saying which operator and limit. */
     @Test
     void fullBuffer_namesOperatorAndLimit_orEmitsTheNewestUpdate() {
         Consumer<StreamsBuilder> strict = builder -> write(builder.<String, String>stream("S")
@@ -244,23 +244,23 @@ final class StreamScenariosTest {
         }
     }
 
-    /** C023, KAFKA-9259: "Windowed cannot be cast to String". */
+    /** KAFKA-9259: "Windowed cannot be cast to String". */
     @Test
     void suppressedWindowsWithDefaultSerdes_needNoOthers() {
-        Consumer<StreamsBuilder> program = builder -> write(builder.<String, String>stream("S")
+        Consumer<StreamsBuilder> topology = builder -> write(builder.<String, String>stream("S")
                 .groupByKey()
                 .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofMillis(10)))
                 .count()
                 .suppress(Suppressed.untilWindowCloses(BufferConfig.unbounded())));
-        try (Scenario scenario = new Scenario(program)) {
+        try (Scenario scenario = new Scenario(topology)) {
             assertThat(scenario.after("S(b,v)@2", "S(z,v)@40")).containsExactly("b[0,10)=1@2");
         }
     }
 
-    /** C028, KAFKA-6761: a merged repartition step moved above a change of the values' type. */
+    /** KAFKA-6761: a merged repartition step moved above a change of the values' type. */
     @Test
     void mergedRepartitionSteps_keepTheirTypes() {
-        Consumer<StreamsBuilder> program = builder -> {
+        Consumer<StreamsBuilder> topology = builder -> {
             KStream<String, String> words =
                     builder.<String, String>stream("S").selectKey((key, value) -> value.substring(0, 1));
             words.mapValues(String::length)
@@ -276,7 +276,7 @@ final class StreamScenariosTest {
                     .to("out");
         };
         try (Scenario scenario =
-                new Scenario(program, StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, StreamsConfig.OPTIMIZE)) {
+                new Scenario(topology, StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, StreamsConfig.OPTIMIZE)) {
             assertThat(scenario.after("S(null,ab)@1", "S(null,acc)@2", "S(null,b)@3"))
                     .containsExactlyInAnyOrder(
                             "a=sum 2@1", "a=sum 5@2", "b=sum 1@3", "a=count 1@1", "a=count 2@2", "b=count 1@3");

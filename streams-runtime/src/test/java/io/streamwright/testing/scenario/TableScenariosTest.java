@@ -15,7 +15,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What happened to people's tables, and what is right. */
+/** Problems with tables that users of other engines have reported. */
 final class TableScenariosTest {
     private static final ValueJoiner<String, String, String> PLUS = (left, right) -> left + "+" + right;
 
@@ -25,14 +25,14 @@ final class TableScenariosTest {
         return foreignKey.equals("-") ? null : foreignKey;
     }
 
-    /** C001, KAFKA-3705, KAFKA-16407: a left row moved on, and its old result stayed for good. */
+    /** KAFKA-3705, KAFKA-16407: a left row moved on, and its old result stayed for good. */
     @Test
     void foreignKeyJoin_followsEveryChangeOfTheKey() {
-        Consumer<StreamsBuilder> program = builder -> builder.<String, String>table("L")
+        Consumer<StreamsBuilder> topology = builder -> builder.<String, String>table("L")
                 .join(builder.<String, String>table("R"), TableScenariosTest::foreignKey, PLUS)
                 .toStream()
                 .to("out");
-        try (Scenario scenario = new Scenario(program)) {
+        try (Scenario scenario = new Scenario(topology)) {
             assertThat(scenario.after("R(f1,one)@1", "R(f2,two)@2")).isEmpty();
             assertThat(scenario.after("L(a,f1:x)@3")).containsExactly("a=f1:x+one@3");
             assertThat(scenario.after("L(a,f2:x)@4")).containsExactly("a=f2:x+two@4");
@@ -48,9 +48,9 @@ final class TableScenariosTest {
     }
 
     private static List<List<String>> joined(BinaryOperator<KTable<String, String>> join) {
-        Consumer<StreamsBuilder> program = builder ->
+        Consumer<StreamsBuilder> topology = builder ->
                 join.apply(builder.table("L"), builder.table("R")).toStream().to("out");
-        try (Scenario scenario = new Scenario(program)) {
+        try (Scenario scenario = new Scenario(topology)) {
             return List.of(
                     scenario.after("L(k,null)@1", "R(k,null)@2"),
                     scenario.after("L(k,l1)@3"),
@@ -63,7 +63,7 @@ final class TableScenariosTest {
         }
     }
 
-    /** C010, KAFKA-6455: repeated deletions filled the result's topic with tombstones. */
+    /** KAFKA-6455: repeated deletions filled the result's topic with tombstones. */
     @Test
     void joinOfTables_hasOneDeletionForEachResult() {
         List<String> none = List.of();
@@ -100,7 +100,7 @@ final class TableScenariosTest {
                 .to("out");
     }
 
-    /** C011, KIP-904: totals flickered, as the old value went in one update and the new one came in another. */
+    /** KIP-904: totals flickered, as the old value went in one update and the new one came in another. */
     @Test
     void rowThatChangesWithinItsGroup_isSubtractedAndAddedInOneUpdate() {
         try (Scenario scenario = new Scenario(TableScenariosTest::regroup)) {
@@ -114,17 +114,17 @@ final class TableScenariosTest {
         }
     }
 
-    /** C012, KAFKA-12508: updates that changed nothing were dropped, and results with them after a failure. */
+    /** KAFKA-12508: updates that changed nothing were dropped, and results with them after a failure. */
     @Test
     void sameValueAgain_isAnUpdateLikeOthers() {
-        Consumer<StreamsBuilder> program = builder -> builder.<String, String>table("T", Materialized.as("s"))
+        Consumer<StreamsBuilder> topology = builder -> builder.<String, String>table("T", Materialized.as("s"))
                 .toStream()
                 .to("out");
         String[] updates = {"T(k,a1)@10", "T(k,a1)@10", "T(k,a1)@11", "T(k,a0)@5"};
-        try (Scenario scenario = new Scenario(program)) {
+        try (Scenario scenario = new Scenario(topology)) {
             assertThat(scenario.after(updates)).containsExactly("k=a1@10", "k=a1@10", "k=a1@11", "k=a0@5");
         }
-        try (Scenario cached = new Scenario(program, StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, "100000")) {
+        try (Scenario cached = new Scenario(topology, StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, "100000")) {
             cached.driver().commitByHand();
             assertThat(cached.after(updates[0], updates[1])).isEmpty();
             cached.driver().abort();
@@ -134,17 +134,17 @@ final class TableScenariosTest {
         }
     }
 
-    /** C025, KAFKA-14834: an out-of-order row was taken for the newest one behind a deletion. */
+    /** KAFKA-14834: an out-of-order row was taken for the newest one after a deletion. */
     @Test
     void versionedTables_bringNothingBackBehindADeletion() {
-        Consumer<StreamsBuilder> program = builder -> {
+        Consumer<StreamsBuilder> topology = builder -> {
             KTable<String, String> left = builder.table(
                     "L", Materialized.as(Stores.persistentVersionedKeyValueStore("l", Duration.ofMinutes(1))));
             KTable<String, String> right = builder.table(
                     "R", Materialized.as(Stores.persistentVersionedKeyValueStore("r", Duration.ofMinutes(1))));
             left.join(right, PLUS).toStream().to("out");
         };
-        try (Scenario scenario = new Scenario(program)) {
+        try (Scenario scenario = new Scenario(topology)) {
             assertThat(scenario.after("L(k,l10)@10", "R(k,r20)@20")).containsExactly("k=l10+r20@20");
             assertThat(scenario.after("L(k,l5)@5")).isEmpty();
             assertThat(scenario.after("L(k,null)@30")).containsExactly("k=null@30");
@@ -153,7 +153,7 @@ final class TableScenariosTest {
         }
     }
 
-    /** C030, KAFKA-3902: what no longer passes a filter was not deleted downstream. */
+    /** KAFKA-3902: what no longer passes a filter was not deleted downstream. */
     @Test
     void filterOfATable_deletesWhatNoLongerPasses() {
         String[] updates = {"T(k,b)@1", "T(k,a)@2", "T(k,b)@3", "T(k,b)@4", "T(k,null)@5", "T(z,null)@6"};

@@ -1,6 +1,6 @@
 /**
- * Faults and misunderstandings that people met with programs of this kind elsewhere, each with its right outcome, record by record. They
- * bear the numbers of the list that they were collected in, and their source.
+ * Bugs and pitfalls reported for other stream processors, each with its source and the correct results, record by
+ * record.
  */
 @NullUnmarked
 package io.streamwright.testing.scenario;

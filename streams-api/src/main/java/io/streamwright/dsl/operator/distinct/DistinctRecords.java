@@ -80,14 +80,14 @@ public final class DistinctRecords<K extends @Nullable Object, V extends @Nullab
                             + " lateness=" + distinctness.latenessMs());
             return;
         }
-        if (!wasPassedNear(store, identity, timestamp)) {
+        if (!wasForwardedNear(store, identity, timestamp)) {
             store.put(identity, ValueAndTimestamp.make(NOTHING, timestamp), timestamp);
             time.observe(timestamp);
             context().forward(record);
         }
     }
 
-    private boolean wasPassedNear(TimestampedWindowStore<I, byte[]> store, I identity, long timestamp) {
+    private boolean wasForwardedNear(TimestampedWindowStore<I, byte[]> store, I identity, long timestamp) {
         long fromMs = Math.max(0, timestamp - distinctness.windowMs());
         try (WindowStoreIterator<ValueAndTimestamp<byte[]>> near =
                 store.fetch(identity, fromMs, timestamp + distinctness.windowMs())) {

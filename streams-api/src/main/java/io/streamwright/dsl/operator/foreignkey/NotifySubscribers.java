@@ -73,16 +73,16 @@ public final class NotifySubscribers<K, KO, VO>
                 .prefixScan(SubscriptionKeys.prefix(foreignKey), new BytesSerializer())) {
             while (subscriptions.hasNext()) {
                 KeyValue<Bytes, ValueAndTimestamp<Subscription>> entry = subscriptions.next();
-                answer(update, entry.value.value());
+                respond(update, entry.value.value());
             }
         }
     }
 
-    private void answer(Record<KO, Change<VO>> update, Subscription subscription) {
+    private void respond(Record<KO, Change<VO>> update, Subscription subscription) {
         K key = Objects.requireNonNull(primaryKeys, "serde of keys")
                 .read(update.headers(), subscription.primaryKey().get());
-        SubscriptionResponse<VO> answer = new SubscriptionResponse<>(
+        SubscriptionResponse<VO> response = new SubscriptionResponse<>(
                 subscription.rowHash(), update.value().newValue(), subscription.partition());
-        context().forward(new Record<>(key, answer, update.timestamp(), update.headers()));
+        context().forward(new Record<>(key, response, update.timestamp(), update.headers()));
     }
 }

@@ -26,13 +26,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Turns responses to subscriptions into join results, with the larger of both rows' timestamps.
  *
- * <p>A response carries the hash of the left value that subscribed. It is compared with the row that was forwarded last, which is the
- * one that subscribed. If the hashes differ, the response is dropped. That does not prove that a newer one will follow: an inner join
- * does not answer every subscription, and a serde may write other bytes for the same value (a new schema id, a nonce).
+ * <p>A response carries the hash of the left value that subscribed. It is compared with the row that was forwarded
+ * last, which is the one that subscribed. If the hashes differ, the response is dropped. That does not prove that a
+ * newer one will follow: an inner join does not respond to every subscription, and a serde may write other bytes for
+ * the same value (a new schema id, a nonce).
  *
- * <p>So the row subscribes again at the commit and demands a response, unless a newer one has arrived or is known to be on its way.
- * The hash of this renewal is remembered until it is answered, which ends the exchange even if no two serializations are equal. If a
- * restart forgets it, the row renews once more.
+ * <p>So the row subscribes again at the commit and demands a response, unless a newer one has arrived or is known to be
+ * on its way. The hash of this renewal is remembered until its response arrives, which ends the exchange even if no two
+ * serializations are equal. If a restart forgets it, the row renews once more.
  *
  * <p>Confined to the task's thread.
  *
@@ -145,7 +146,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         return Objects.requireNonNull(rows, "rows of the left table").find(key);
     }
 
-    /** Removes and returns the renewal that a response answers; null if there is none. */
+    /** Removes and returns the renewal that a response belongs to; null if there is none. */
     private @Nullable Renewal takeRenewal(Record<K, SubscriptionResponse<VO>> record) {
         if (renewals.isEmpty()) {
             return null;
@@ -233,8 +234,8 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     }
 
     /** Returns the larger timestamp. That of a suppressed table's row may be unknown (-1). */
-    private static long later(Record<?, ?> answer, @Nullable ValueAndTimestamp<?> row) {
-        return row == null ? answer.timestamp() : Math.max(answer.timestamp(), row.timestamp());
+    private static long later(Record<?, ?> response, @Nullable ValueAndTimestamp<?> row) {
+        return row == null ? response.timestamp() : Math.max(response.timestamp(), row.timestamp());
     }
 
     private SubscriptionFactory<K, V, KO> asking() {

@@ -55,13 +55,13 @@ public final class RespondToSubscription<K, KO, VO>
             case LEAVE -> {}
             case LEAVE_AND_CLEAR -> {
                 if (row != null) {
-                    answer(record, row, null);
+                    respond(record, row, null);
                 }
             }
-            case TELL -> answer(record, row, ValueAndTimestamp.getValueOrNull(row));
+            case TELL -> respond(record, row, ValueAndTimestamp.getValueOrNull(row));
             case TELL_IF_FOUND -> {
                 if (row != null) {
-                    answer(record, row, row.value());
+                    respond(record, row, row.value());
                 }
             }
         }
@@ -73,15 +73,15 @@ public final class RespondToSubscription<K, KO, VO>
                 : Objects.requireNonNull(rows, "rows of the right table").find(key);
     }
 
-    private void answer(
+    private void respond(
             Record<@Nullable KO, Subscription> record, @Nullable ValueAndTimestamp<VO> row, @Nullable VO told) {
         Subscription subscription = record.value();
         K key = Objects.requireNonNull(primaryKeys, "serde of keys")
                 .read(record.headers(), subscription.primaryKey().get());
         long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
-        SubscriptionResponse<VO> answer =
+        SubscriptionResponse<VO> response =
                 new SubscriptionResponse<>(subscription.rowHash(), told, subscription.partition());
-        context().forward(new Record<>(key, answer, timestamp, record.headers()));
+        context().forward(new Record<>(key, response, timestamp, record.headers()));
     }
 
     @Override

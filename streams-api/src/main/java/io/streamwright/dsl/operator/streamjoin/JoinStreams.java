@@ -75,7 +75,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
 
     private void emitUnmatched() {
         if (opened != null && opened.pending != null) {
-            opened.pending.takeClosed(this::passUnmatched);
+            opened.pending.takeClosed(this::forwardUnmatched);
         }
     }
 
@@ -97,7 +97,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
             stores.pending.clock().observe(record.value().streamTimeMs());
             emitUnmatched();
         }
-        boolean isMatched = passMatches(record, key, value, stores);
+        boolean isMatched = forwardMatches(record, key, value, stores);
         if (isMatched || !reach.keeps(side)) {
             return;
         }
@@ -110,11 +110,11 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
         }
     }
 
-    private void passUnmatched(K key, @Nullable V1 left, @Nullable V2 right, long timestamp) {
+    private void forwardUnmatched(K key, @Nullable V1 left, @Nullable V2 right, long timestamp) {
         context().forward(new Record<>(key, work.joiner().apply(key, left, right), timestamp));
     }
 
-    private boolean passMatches(Record<@Nullable K, Kept<V>> record, K key, V value, Opened<K, V1, V2, VOther> stores) {
+    private boolean forwardMatches(Record<@Nullable K, Kept<V>> record, K key, V value, Opened<K, V1, V2, VOther> stores) {
         JoinSide opposite = side.opposite();
         long fromMs = reach.fromMs(side, record.timestamp());
 

@@ -61,7 +61,7 @@ final class JoinWithSelf<K, V, VOut extends @Nullable Object>
                 KeyValue<Long, V> other = others.next();
                 // Skip the record itself, which is the last one stored with its timestamp.
                 if (other.key != timestamp || (others.hasNext() && others.peekNextKey() == timestamp)) {
-                    pass(keyed, other.key, joiner.apply(key, value, other.value));
+                    emit(keyed, other.key, joiner.apply(key, value, other.value));
                 }
             }
         }
@@ -69,12 +69,12 @@ final class JoinWithSelf<K, V, VOut extends @Nullable Object>
                 records.find(key, reach.fromMs(JoinSide.RIGHT, timestamp), reach.toMs(JoinSide.RIGHT, timestamp))) {
             while (others.hasNext()) {
                 KeyValue<Long, V> other = others.next();
-                pass(keyed, other.key, joiner.apply(key, other.value, value));
+                emit(keyed, other.key, joiner.apply(key, other.value, value));
             }
         }
     }
 
-    private void pass(Record<K, Kept<V>> record, long otherMs, VOut result) {
+    private void emit(Record<K, Kept<V>> record, long otherMs, VOut result) {
         long timestamp = Math.max(record.timestamp(), otherMs);
         context().forward(new Record<>(record.key(), result, timestamp, record.headers()));
     }

@@ -127,13 +127,13 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
 
     private void emitUpTo(TimeOrderedBuffer<K, V> waiting, long dueMs) {
         while (waiting.records() > 0 && waiting.firstTimeMs() <= dueMs && (isTooFull(waiting) || clock().mayEmit())) {
-            passOnFirst(waiting);
+            emitFirst(waiting);
         }
         while (isTooFull(waiting)) {
             if (!rule.limits.emitsEarly()) {
                 throw new StreamsException(full(waiting));
             }
-            passOnFirst(waiting);
+            emitFirst(waiting);
         }
     }
 
@@ -168,7 +168,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
         return limit == Long.MAX_VALUE ? "unlimited" : Long.toString(limit);
     }
 
-    private void passOnFirst(TimeOrderedBuffer<K, V> waiting) {
+    private void emitFirst(TimeOrderedBuffer<K, V> waiting) {
         // Remove before forwarding, so that downstream lookups see the new value.
         TimeOrderedBuffer.Update<K, V> update = waiting.takeFirst();
         if (update.newValue() == null && rule.untilWindowCloses) {

@@ -3,7 +3,7 @@ package io.streamwright.dsl.operator.transform;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.RowOperation;
-import io.streamwright.dsl.operator.transform.TransformerContext.AtWork;
+import io.streamwright.dsl.operator.transform.TransformerContext.CurrentRecord;
 import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.ValueTransformerWithKeySupplier;
 import io.streamwright.processor.api.ProcessorContext;
@@ -52,7 +52,7 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
             public @Nullable ValueAndTimestamp<VOut> of(K key, @Nullable ValueAndTimestamp<V> row) {
                 long timestampMs = row == null ? UNKNOWN_MS : row.timestamp();
                 VOut value = view.<K, V, VOut>transform(
-                        transformer, AtWork.withoutRecord(timestampMs), key, ValueAndTimestamp.getValueOrNull(row));
+                        transformer, CurrentRecord.withoutRecord(timestampMs), key, ValueAndTimestamp.getValueOrNull(row));
                 return ValueAndTimestamp.make(value, timestampMs);
             }
 

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.StoredTable;
 import io.streamwright.dsl.operator.TableRole;
-import io.streamwright.dsl.operator.transform.TransformerContext.AtWork;
+import io.streamwright.dsl.operator.transform.TransformerContext.CurrentRecord;
 import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.ValueTransformerWithKeySupplier;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -78,7 +78,7 @@ public final class TransformTableValues<K, V, VOut> extends ContextualProcessor<
     }
 
     private @Nullable VOut transformed(Record<K, ?> record, @Nullable V value) {
-        AtWork work = new AtWork(record.timestamp(), record.headers(), context().recordMetadata());
+        CurrentRecord work = new CurrentRecord(record.timestamp(), record.headers(), context().recordMetadata());
         return requireNonNull(view, "context of a transformer")
                 .<K, V, VOut>transform(transformer, work, record.key(), value);
     }

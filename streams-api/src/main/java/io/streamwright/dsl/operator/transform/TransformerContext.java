@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransformerContext implements ProcessorContext {
     private final ProcessingContext processor;
-    private AtWork atWork = AtWork.withoutRecord(0);
+    private CurrentRecord currentRecord = CurrentRecord.withoutRecord(0);
 
     TransformerContext(ProcessingContext processor) {
         this.processor = processor;
@@ -41,24 +41,24 @@ final class TransformerContext implements ProcessorContext {
      *
      * @param origin empty if the call was not caused by a record from a topic
      */
-    record AtWork(long timestampMs, Headers headers, Optional<RecordMetadata> origin) {
-        static AtWork withoutRecord(long timestampMs) {
-            return new AtWork(timestampMs, new RecordHeaders(), Optional.empty());
+    record CurrentRecord(long timestampMs, Headers headers, Optional<RecordMetadata> origin) {
+        static CurrentRecord withoutRecord(long timestampMs) {
+            return new CurrentRecord(timestampMs, new RecordHeaders(), Optional.empty());
         }
     }
 
     /** Calls the transformer with the given record context. */
     <K extends @Nullable Object, V, VOut> @Nullable VOut transform(
             ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer,
-            AtWork work,
+            CurrentRecord work,
             K key,
             @Nullable V value) {
-        AtWork before = atWork;
-        atWork = work;
+        CurrentRecord before = currentRecord;
+        currentRecord = work;
         try {
             return transformer.transform(key, value);
         } finally {
-            atWork = before;
+            currentRecord = before;
         }
     }
 
@@ -101,12 +101,12 @@ final class TransformerContext implements ProcessorContext {
 
     private Punctuator punctuating(Punctuator callback) {
         return timestamp -> {
-            AtWork before = atWork;
-            atWork = AtWork.withoutRecord(timestamp);
+            CurrentRecord before = currentRecord;
+            currentRecord = CurrentRecord.withoutRecord(timestamp);
             try {
                 callback.punctuate(timestamp);
             } finally {
-                atWork = before;
+                currentRecord = before;
             }
         };
     }
@@ -118,27 +118,27 @@ final class TransformerContext implements ProcessorContext {
 
     @Override
     public @Nullable String topic() {
-        return atWork.origin().map(RecordMetadata::topic).orElse(null);
+        return currentRecord.origin().map(RecordMetadata::topic).orElse(null);
     }
 
     @Override
     public int partition() {
-        return atWork.origin().map(RecordMetadata::partition).orElse(-1);
+        return currentRecord.origin().map(RecordMetadata::partition).orElse(-1);
     }
 
     @Override
     public long offset() {
-        return atWork.origin().map(RecordMetadata::offset).orElse(-1L);
+        return currentRecord.origin().map(RecordMetadata::offset).orElse(-1L);
     }
 
     @Override
     public Headers headers() {
-        return atWork.headers();
+        return currentRecord.headers();
     }
 
     @Override
     public long timestamp() {
-        return atWork.timestampMs();
+        return currentRecord.timestampMs();
     }
 
     @Override

@@ -143,9 +143,9 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
                             + windows.gracePeriodMs());
             return;
         }
-        boolean isOfThisTimeAlone = startMs == endMs;
+        boolean isSingleInstant = startMs == endMs;
 
-        if (!isOfThisTimeAlone) {
+        if (!isSingleInstant) {
             near.forEach(session -> set(current, record, session.key, null));
         }
         Windowed<K> session = new Windowed<>(key, new SessionWindow(startMs, endMs));

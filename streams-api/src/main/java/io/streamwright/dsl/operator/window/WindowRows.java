@@ -35,7 +35,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
     private final TableStore<Windowed<K>, A> rows;
     private final TableUpdates<Windowed<K>, A> updates;
     private final AggregateStep<K, V, A> adding;
-    private final boolean passesOnChanges;
+    private final boolean forwardsChanges;
     private final ClosedWindows<K, A> closed;
 
     WindowRows(
@@ -50,7 +50,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         this.updates = TableUpdates.of(context, role);
         this.adding = adding;
         this.closed = new ClosedWindows<>(windowing, store, context);
-        this.passesOnChanges = emission == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;
+        this.forwardsChanges = emission == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;
         role.heldBack().ifPresent(heldBack -> updates.enter(heldBack, store));
     }
 
@@ -94,7 +94,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
     private void write(
             Record<K, V> cause, Windowed<K> key, StoredRow<Windowed<K>, A> before, @Nullable A after, long timestamp) {
         RowUpdate<Windowed<K>, A> update = RowUpdate.write(rows, key, after, timestamp, before);
-        if (passesOnChanges) {
+        if (forwardsChanges) {
             updates.send(cause.withKey(key), update);
         } else {
             closed.written(key.window());

@@ -22,7 +22,7 @@ final class AssignmentSteps {
 
     private static final int NON_OVERLAP_COST_WITHOUT_STATE = 0;
 
-    private static final int MAX_ROUNDS = 4;
+    private static final int MAX_ITERATIONS = 4;
 
     private AssignmentSteps() {}
 
@@ -68,7 +68,7 @@ final class AssignmentSteps {
         if (costs == null) {
             return;
         }
-        for (int round = 0; round < MAX_ROUNDS; round++) {
+        for (int iteration = 0; iteration < MAX_ITERATIONS; iteration++) {
             TaskAssignmentUtils.optimizeRackAwareStandbyTasks(costs, assignments);
             if (!placement.balance()) {
                 return;
@@ -77,14 +77,14 @@ final class AssignmentSteps {
     }
 
     /** Builds the final assignment. A follow-up rebalance, if any, is requested through the first process. */
-    static TaskAssignment answer(Map<ProcessId, KafkaStreamsAssignment> assignments, @Nullable Instant followUp) {
-        Map<ProcessId, KafkaStreamsAssignment> answer = new TreeMap<>(assignments);
+    static TaskAssignment result(Map<ProcessId, KafkaStreamsAssignment> assignments, @Nullable Instant followUp) {
+        Map<ProcessId, KafkaStreamsAssignment> result = new TreeMap<>(assignments);
         if (followUp != null) {
-            answer.keySet().stream()
+            result.keySet().stream()
                     .findFirst()
-                    .ifPresent(first -> answer.computeIfPresent(
+                    .ifPresent(first -> result.computeIfPresent(
                             first, (id, assignment) -> assignment.withFollowupRebalance(followUp)));
         }
-        return new TaskAssignment(answer.values());
+        return new TaskAssignment(result.values());
     }
 }

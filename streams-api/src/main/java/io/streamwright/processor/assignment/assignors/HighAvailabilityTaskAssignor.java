@@ -67,7 +67,7 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
                 .toList();
         warmUp(applicationState, lags, waiting, targets, assignments);
         long waitMs = applicationState.assignmentConfigs().probingRebalanceIntervalMs();
-        return AssignmentSteps.answer(
+        return AssignmentSteps.result(
                 assignments, waiting.isEmpty() ? null : clock.instant().plusMillis(waitMs));
     }
 

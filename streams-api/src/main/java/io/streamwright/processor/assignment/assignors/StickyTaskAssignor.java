@@ -73,7 +73,7 @@ public class StickyTaskAssignor implements TaskAssignor {
                 new StandbyPlacement(applicationState, assignments, loads, previous::distanceOfStandby),
                 assignments,
                 minimisesTraffic ? costs : null);
-        return AssignmentSteps.answer(assignments, mustPreserveActiveTaskAssignment ? Instant.EPOCH : null);
+        return AssignmentSteps.result(assignments, mustPreserveActiveTaskAssignment ? Instant.EPOCH : null);
     }
 
     private static RackAwareOptimizationParams costs(ApplicationState application) {

@@ -27,7 +27,9 @@ import org.apache.kafka.streams.kstream.internals.foreignkeyjoin.SubscriptionWra
 import org.apache.kafka.streams.kstream.internals.foreignkeyjoin.SubscriptionWrapperSerde;
 import org.apache.kafka.streams.state.internals.Murmur3;
 
-/** Subscriptions and answers have the bytes that Kafka Streams gives them, so that a program can be moved with records under way. */
+/**
+ * Subscriptions and responses are serialized as in Kafka Streams, so an application can migrate with records in flight.
+ */
 final class ForeignKeyFormatsTest {
     private static final String TOPIC = "topic";
 
@@ -38,7 +40,7 @@ final class ForeignKeyFormatsTest {
     private final ResponseSerializer<String> answerSerializer = new ResponseSerializer<>(new StringSerializer());
     private final ResponseDeserializer<String> answerDeserializer =
             new ResponseDeserializer<>(new StringDeserializer());
-    private final SubscriptionResponseWrapperSerde<String> theirAnswers =
+    private final SubscriptionResponseWrapperSerde<String> theirResponses =
             new SubscriptionResponseWrapperSerde<>(Serdes.String());
 
     @Provide
@@ -52,7 +54,7 @@ final class ForeignKeyFormatsTest {
     }
 
     @Provide
-    Arbitrary<SubscriptionResponse<String>> answers() {
+    Arbitrary<SubscriptionResponse<String>> responses() {
         // A value without bytes cannot be told from none, there as here.
         Arbitrary<String> values =
                 Arbitraries.strings().ofMinLength(1).ofMaxLength(20).injectNull(0.2);
@@ -91,7 +93,7 @@ final class ForeignKeyFormatsTest {
                 .isEqualTo(subscription);
     }
 
-    /** What an application wrote that was upgraded from a release before 3.0, and may have in its topics and stores still. */
+    /** The format before Kafka Streams 3.0, which may remain in the topics and stores of an upgraded application. */
     @Property
     void subscriptionWithoutAPartition_isReadAndWrittenAsByOldReleases(
             @ForAll("subscriptions") Subscription subscription) {
@@ -117,15 +119,15 @@ final class ForeignKeyFormatsTest {
     }
 
     @Property
-    void answer_hasTheBytesOfKafkaStreams_andIsReadAsWritten(@ForAll("answers") SubscriptionResponse<String> answer) {
+    void response_hasTheBytesOfKafkaStreams_andIsReadAsWritten(@ForAll("responses") SubscriptionResponse<String> response) {
         // given
         SubscriptionResponseWrapper<String> theirs =
-                new SubscriptionResponseWrapper<>(halves(answer.rowHash()), answer.foreignValue(), 3);
+                new SubscriptionResponseWrapper<>(halves(response.rowHash()), response.foreignValue(), 3);
         // when
-        byte[] ours = answerSerializer.serialize(TOPIC, headers, answer);
+        byte[] ours = answerSerializer.serialize(TOPIC, headers, response);
         // then
-        assertThat(ours).isEqualTo(theirAnswers.serializer().serialize(TOPIC, headers, theirs));
-        assertThat(answerDeserializer.deserialize(TOPIC, headers, ours)).isEqualTo(answer);
+        assertThat(ours).isEqualTo(theirResponses.serializer().serialize(TOPIC, headers, theirs));
+        assertThat(answerDeserializer.deserialize(TOPIC, headers, ours)).isEqualTo(response);
     }
 
     @Example
@@ -152,7 +154,7 @@ final class ForeignKeyFormatsTest {
     }
 
     @Example
-    void bytesThatAreNoAnswer_areRefusedWithTheReason() {
+    void bytesThatAreNotAResponse_areRefusedWithTheReason() {
         // when, then
         assertRefused(() -> answerDeserializer.deserialize(TOPIC, headers, new byte[0]), "it is empty");
         assertRefused(() -> answerDeserializer.deserialize(TOPIC, headers, new byte[] {0, 1}), "it has 2 bytes");
@@ -172,9 +174,9 @@ final class ForeignKeyFormatsTest {
         // given
         ResponseSerializer<String> serializer = new ResponseSerializer<>(null);
         ResponseDeserializer<String> deserializer = new ResponseDeserializer<>(null);
-        SubscriptionResponse<String> answer = new SubscriptionResponse<>(new RowHash(1, 2), "value", null);
-        byte[] written = answerSerializer.serialize(TOPIC, headers, answer);
-        assertThatThrownBy(() -> serializer.serialize(TOPIC, headers, answer))
+        SubscriptionResponse<String> response = new SubscriptionResponse<>(new RowHash(1, 2), "value", null);
+        byte[] written = answerSerializer.serialize(TOPIC, headers, response);
+        assertThatThrownBy(() -> serializer.serialize(TOPIC, headers, response))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("default.value.serde");
         assertThatThrownBy(() -> deserializer.deserialize(TOPIC, headers, written))
@@ -184,8 +186,8 @@ final class ForeignKeyFormatsTest {
         serializer.useDefaults(null, Serdes.String());
         deserializer.useDefaults(null, Serdes.String());
         // then
-        assertThat(serializer.serialize(TOPIC, headers, answer)).isEqualTo(written);
-        assertThat(deserializer.deserialize(TOPIC, headers, written)).isEqualTo(answer);
+        assertThat(serializer.serialize(TOPIC, headers, response)).isEqualTo(written);
+        assertThat(deserializer.deserialize(TOPIC, headers, written)).isEqualTo(response);
     }
 
     private static long[] halves(RowHash hash) {

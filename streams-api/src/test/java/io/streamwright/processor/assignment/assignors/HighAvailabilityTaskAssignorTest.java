@@ -32,8 +32,8 @@ import net.jqwik.api.Property;
 
 /** Tasks keep running while their state moves, and end up balanced. */
 class HighAvailabilityTaskAssignorTest {
-    /** How many times more standbys may be placed anew, for tags that differ, when all tasks run where they are to. */
-    private static final int ROUNDS_OF_STANDBYS = 3;
+    /** Extra rebalances allowed for spreading standbys over tags, once all active tasks are in place. */
+    private static final int STANDBY_REBALANCES = 3;
 
     private static final Instant NOW = Instant.parse("2024-05-01T12:00:00Z");
 
@@ -44,14 +44,14 @@ class HighAvailabilityTaskAssignorTest {
     void everyTask_runsOnce_withItsStandbysElsewhere(@ForAll long seed) {
         AssignmentCase application = draw(seed);
 
-        TaskAssignment answer = assignor.assign(application);
+        TaskAssignment result = assignor.assign(application);
 
-        assertThat(TaskAssignmentUtils.validateTaskAssignment(application, answer))
+        assertThat(TaskAssignmentUtils.validateTaskAssignment(application, result))
                 .isEqualTo(AssignmentError.NONE);
-        assertThat(answer.assignment().stream()
+        assertThat(result.assignment().stream()
                         .flatMap(assignment -> ids(assignment, AssignedTask.Type.ACTIVE).stream()))
                 .containsExactlyInAnyOrderElementsOf(application.allTasks().keySet());
-        Loads loads = new Loads(application, byProcess(answer));
+        Loads loads = new Loads(application, byProcess(result));
         long warmups = 0;
         for (TaskId task : application.allTasks().keySet()) {
             long wanted = wantedStandbys(application, task);
@@ -86,33 +86,33 @@ class HighAvailabilityTaskAssignorTest {
     }
 
     @Property
-    void onceWarmUpsCatchUp_allIsBalancedInFewRounds_andThenNothingMoves(@ForAll long seed) {
+    void onceWarmUpsCatchUp_allIsBalancedInFewRebalances_andThenNothingMoves(@ForAll long seed) {
         AssignmentCase application = draw(seed);
-        int rounds = 0;
-        TaskAssignment answer = assignor.assign(application);
+        int rebalances = 0;
+        TaskAssignment result = assignor.assign(application);
         int limit = application.allTasks().size() / application.configs().maxWarmupReplicas() + 2;
-        while (followUp(answer).isPresent()) {
-            assertThat(followUp(answer))
+        while (followUp(result).isPresent()) {
+            assertThat(followUp(result))
                     .contains(NOW.plusMillis(application.configs().probingRebalanceIntervalMs()));
-            assertThat(++rounds).as("rebalances").isLessThanOrEqualTo(limit);
-            application = application.after(answer, 0, AssignmentCases.FAR_BEHIND);
-            answer = assignor.assign(application);
+            assertThat(++rebalances).as("rebalances").isLessThanOrEqualTo(limit);
+            application = application.after(result, 0, AssignmentCases.FAR_BEHIND);
+            result = assignor.assign(application);
         }
 
-        Loads loads = new Loads(application, byProcess(answer));
+        Loads loads = new Loads(application, byProcess(result));
         Set<TaskId> withChangelog = application.tasksWithChangelog();
         assertThat(loads.isBalanced(withChangelog::contains)).isTrue();
         if (withChangelog.isEmpty()) {
             assertThat(loads.isBalanced(task -> true)).isTrue();
         }
-        assertNothingRunsElsewhere_andStandbysComeToRest(application, answer);
+        assertNothingRunsElsewhere_andStandbysComeToRest(application, result);
     }
 
-    private void assertNothingRunsElsewhere_andStandbysComeToRest(AssignmentCase first, TaskAssignment answer) {
+    private void assertNothingRunsElsewhere_andStandbysComeToRest(AssignmentCase first, TaskAssignment result) {
         AssignmentCase application = first;
-        TaskAssignment last = answer;
+        TaskAssignment last = result;
         boolean rests = false;
-        for (int round = 0; round < ROUNDS_OF_STANDBYS && !rests; round++) {
+        for (int rebalance = 0; rebalance < STANDBY_REBALANCES && !rests; rebalance++) {
             application = application.after(last, 0, AssignmentCases.FAR_BEHIND);
             TaskAssignment again = assignor.assign(application);
             assertThat(followUp(again)).isEmpty();
@@ -123,8 +123,8 @@ class HighAvailabilityTaskAssignorTest {
         assertThat(rests).as("standbys come to rest").isTrue();
     }
 
-    private static Map<ProcessId, Set<TaskId>> active(TaskAssignment answer) {
-        return answer.assignment().stream()
+    private static Map<ProcessId, Set<TaskId>> active(TaskAssignment result) {
+        return result.assignment().stream()
                 .collect(toMap(
                         KafkaStreamsAssignment::processId,
                         assignment -> Set.copyOf(ids(assignment, AssignedTask.Type.ACTIVE))));
@@ -132,16 +132,16 @@ class HighAvailabilityTaskAssignorTest {
 
     @Example
     void standbysWhoseTagsAreToDiffer_moveOnceMore_thenRest() {
-        onceWarmUpsCatchUp_allIsBalancedInFewRounds_andThenNothingMoves(-222_383);
+        onceWarmUpsCatchUp_allIsBalancedInFewRebalances_andThenNothingMoves(-222_383);
     }
 
     @Property
     void withoutFollowUp_everyTaskIsWhereItIsToBe_orNobodyHasMoreOfIt(@ForAll long seed) {
         AssignmentCase application = draw(seed);
-        TaskAssignment answer = assignor.assign(application);
+        TaskAssignment result = assignor.assign(application);
 
-        if (followUp(answer).isEmpty()) {
-            Loads loads = new Loads(application, byProcess(answer));
+        if (followUp(result).isEmpty()) {
+            Loads loads = new Loads(application, byProcess(result));
             assertThat(loads.isBalanced(application.tasksWithChangelog()::contains))
                     .isTrue();
         }
@@ -159,11 +159,11 @@ class HighAvailabilityTaskAssignorTest {
         }
         application = application.after(assignor.assign(application), 0, 0);
 
-        TaskAssignment answer = assignor.assign(application);
+        TaskAssignment result = assignor.assign(application);
 
-        assertThat(followUp(answer)).isEmpty();
-        Loads loads = new Loads(application, byProcess(answer));
-        for (KafkaStreamsAssignment assignment : answer.assignment()) {
+        assertThat(followUp(result)).isEmpty();
+        Loads loads = new Loads(application, byProcess(result));
+        for (KafkaStreamsAssignment assignment : result.assignment()) {
             String zone =
                     application.process(assignment.processId()).clientTags().get("zone");
             for (TaskId standby : ids(assignment, AssignedTask.Type.STANDBY)) {
@@ -197,20 +197,20 @@ class HighAvailabilityTaskAssignorTest {
                 owner.rackId());
         AssignmentCase application = new AssignmentCase(List.of(owner, joining), settled.tasks(), settled.configs());
 
-        TaskAssignment answer = assignor.assign(application);
+        TaskAssignment result = assignor.assign(application);
 
-        // then all that have state stay, and half of them are on their way
+        // then all stateful tasks stay, and half of them are warming up elsewhere
         int moving = application.tasksWithChangelog().size() / 2;
-        Set<TaskId> joined = new HashSet<>(ids(byProcess(answer).get(joining.processId()), AssignedTask.Type.ACTIVE));
+        Set<TaskId> joined = new HashSet<>(ids(byProcess(result).get(joining.processId()), AssignedTask.Type.ACTIVE));
         joined.retainAll(application.tasksWithChangelog());
         assertThat(joined).isEmpty();
-        assertThat(ids(byProcess(answer).get(joining.processId()), AssignedTask.Type.STANDBY))
+        assertThat(ids(byProcess(result).get(joining.processId()), AssignedTask.Type.STANDBY))
                 .hasSize(Math.min(moving, application.configs().maxWarmupReplicas()));
-        assertThat(followUp(answer).isPresent()).isEqualTo(moving > 0);
+        assertThat(followUp(result).isPresent()).isEqualTo(moving > 0);
     }
 
-    private static Optional<Instant> followUp(TaskAssignment answer) {
-        return answer.assignment().stream()
+    private static Optional<Instant> followUp(TaskAssignment result) {
+        return result.assignment().stream()
                 .flatMap(assignment -> assignment.followupRebalanceDeadline().stream())
                 .findFirst();
     }

@@ -11,7 +11,7 @@ import io.streamwright.processor.assignment.ProcessId;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** What assignments put on processes. Immutable. */
+/** Measures the load that an assignment puts on each process. */
 record Loads(AssignmentCase application, Map<ProcessId, KafkaStreamsAssignment> assignments) {
 
     /** Returns whether no task can move to make the busier of two processes less busy. */

@@ -33,15 +33,15 @@ class StickyTaskAssignorDifferentialTest {
         AssignmentCase application = cases.draw(24, cases.configs(cases.upTo(2), List.of(), "none"));
         PeerApplication peer = PeerApplication.of(application);
 
-        TaskAssignment answer = new StickyTaskAssignor().assign(application);
-        Loads ours = new Loads(application, byProcess(answer));
+        TaskAssignment result = new StickyTaskAssignor().assign(application);
+        Loads ours = new Loads(application, byProcess(result));
         Loads theirs = new Loads(
                 application,
                 peer.ours(new org.apache.kafka.streams.processor.assignment.assignors.StickyTaskAssignor()
                         .assign(peer)
                         .assignment()));
 
-        assertWhole(application, answer);
+        assertWhole(application, result);
         assertThat(ours.isBalanced(task -> true)).isTrue();
         assertThat(ours.largest()).isLessThanOrEqualTo(theirs.largest());
         if (theirs.isBalanced(task -> true)) {
@@ -66,9 +66,9 @@ class StickyTaskAssignorDifferentialTest {
         assertThat(activeOf(second)).isEqualTo(activeOf(first));
     }
 
-    private static Map<ProcessId, Set<TaskId>> activeOf(TaskAssignment answer) {
+    private static Map<ProcessId, Set<TaskId>> activeOf(TaskAssignment result) {
         Map<ProcessId, Set<TaskId>> active = new HashMap<>();
-        byProcess(answer)
+        byProcess(result)
                 .forEach((process, assignment) -> active.put(process, ids(assignment, AssignedTask.Type.ACTIVE)));
         return active;
     }
@@ -78,20 +78,20 @@ class StickyTaskAssignorDifferentialTest {
         AssignmentCases cases = new AssignmentCases(seed);
         AssignmentCase application = cases.draw(24, cases.configs(cases.upTo(2), List.of(), "min_traffic"));
 
-        TaskAssignment answer = new StickyTaskAssignor(true).assign(application);
+        TaskAssignment result = new StickyTaskAssignor(true).assign(application);
 
-        assertWhole(application, answer);
-        Map<ProcessId, KafkaStreamsAssignment> assignments = byProcess(answer);
+        assertWhole(application, result);
+        Map<ProcessId, KafkaStreamsAssignment> assignments = byProcess(result);
         application
                 .processes()
                 .forEach(process -> assertThat(ids(assignments.get(process.processId()), AssignedTask.Type.ACTIVE))
                         .containsAll(process.previousActiveTasks()));
-        assertThat(answer.assignment().stream().flatMap(assignment -> assignment.followupRebalanceDeadline().stream()))
+        assertThat(result.assignment().stream().flatMap(assignment -> assignment.followupRebalanceDeadline().stream()))
                 .containsExactly(Instant.EPOCH);
     }
 
     @Property
-    void sameQuestion_hasTheSameAnswer(@ForAll long seed) {
+    void sameInput_givesTheSameAssignment(@ForAll long seed) {
         AssignmentCases cases = new AssignmentCases(seed);
         AssignmentCase application =
                 cases.draw(24, cases.configs(cases.upTo(2), List.of("zone"), "balance_subtopology"));
@@ -100,11 +100,11 @@ class StickyTaskAssignorDifferentialTest {
                 .isEqualTo(text(byProcess(new StickyTaskAssignor().assign(application))));
     }
 
-    private static void assertWhole(AssignmentCase application, TaskAssignment answer) {
-        assertThat(TaskAssignmentUtils.validateTaskAssignment(application, answer))
+    private static void assertWhole(AssignmentCase application, TaskAssignment result) {
+        assertThat(TaskAssignmentUtils.validateTaskAssignment(application, result))
                 .isEqualTo(AssignmentError.NONE);
         Set<TaskId> active = new HashSet<>();
-        answer.assignment().forEach(assignment -> active.addAll(ids(assignment, AssignedTask.Type.ACTIVE)));
+        result.assignment().forEach(assignment -> active.addAll(ids(assignment, AssignedTask.Type.ACTIVE)));
         assertThat(active).isEqualTo(application.allTasks().keySet());
     }
 }

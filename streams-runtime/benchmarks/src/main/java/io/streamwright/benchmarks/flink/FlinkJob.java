@@ -94,7 +94,7 @@ public final class FlinkJob {
         });
         String savepoints = trial.directory().resolve("savepoints").toUri().toString();
         return () -> {
-            // The cluster shuts down with the job, possibly before it answers this request.
+            // The cluster shuts down with the job, possibly before it responds to this request.
             var unused = client.stopWithSavepoint(false, savepoints, SavepointFormatType.NATIVE);
             ended.get();
         };

@@ -3,7 +3,7 @@ package io.streamwright.log.embedded.execution;
 /**
  * A hook for injecting faults at each critical step of a transaction.
  *
- * <p>Called by the log's loop. It may throw, which fails the current round of the loop, or halt the process.
+ * <p>Called by the log's loop. It may throw, which fails the current iteration of the loop, or halt the process.
  */
 public interface FaultPoints {
     /** Injects no faults. */
@@ -14,8 +14,8 @@ public interface FaultPoints {
 
     /**
      * A point at which a test may crash the process. Protocol steps are listed first, in order. The points around a
-     * storage write follow; they are reached for each step if steps are written one by one, otherwise once per round.
-     * "Stored" data survives a process crash, and "durable" data also a machine crash.
+     * storage write follow; they are reached for each step if steps are written one by one, otherwise once per loop
+     * iteration. "Stored" data survives a process crash, and "durable" data also a machine crash.
      */
     enum FaultPoint {
         /** A participant was added but has no data yet. The addition is stored if steps are written one by one. */

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log's event loop. Each round executes all queued requests and stores their changes in one write, so commits that
- * arrive during a write share the next one (group commit).
+ * The log's event loop. Each iteration executes all queued requests and stores their changes in one write, so commits
+ * that arrive during a write share the next one (group commit).
  *
  * <p>One thread calls {@link #step}; any thread may call {@link #post}.
  */
@@ -38,7 +38,7 @@ public final class LogLoop {
     private final TailCache tail;
     private final Housekeeping housekeeping;
     private final Set<String> members = new HashSet<>();
-    /** Null before the first round and after a failed one, when it must be rebuilt from storage. */
+    /** Null before the first iteration and after a failed one, when it must be rebuilt from storage. */
     private @Nullable LogState state;
 
     private boolean storageFailed;
@@ -47,7 +47,7 @@ public final class LogLoop {
     private volatile boolean closed;
 
     /**
-     * Creates a loop, which recovers its state in its first round.
+     * Creates a loop, which recovers its state in its first iteration.
      *
      * @param storage closed by {@link #close}
      * @param topics where topics and partitions are published
@@ -107,14 +107,14 @@ public final class LogLoop {
     }
 
     /**
-     * Does one round.
+     * Runs one iteration.
      *
      * @param nowMs milliseconds since the epoch
      * @return whether there was anything to do
      */
     public boolean step(long nowMs) {
         if (stepping) {
-            return false; // reentered from a response callback: the next round handles the request
+            return false; // reentered from a response callback: the next iteration handles the request
         }
         owner.check();
         stepping = true;

@@ -7,7 +7,7 @@ public interface LogRequest {
     /** The size charged against the in-flight limit for a request without records. */
     int SMALL_BYTES = 256;
 
-    /** Executes the request and queues its response in the current round. Called by the loop, in arrival order. */
+    /** Executes the request and queues its response in the current iteration. Called by the loop, in arrival order. */
     void execute(ProtocolExecutor log);
 
     /**

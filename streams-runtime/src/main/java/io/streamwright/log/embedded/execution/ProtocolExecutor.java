@@ -30,12 +30,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies decisions to the state machines, adds their records to the round's write, and delivers markers.
+ * Applies decisions to the state machines, adds their records to the iteration's write, and delivers markers.
  *
  * <p>All participants are local, so a decided transaction completes before the next request runs. Only a failed write
  * can leave one incomplete, and recovery completes it.
  *
- * <p>Used by the log's loop for one round.
+ * <p>Used by the log's loop for one iteration.
  */
 public final class ProtocolExecutor {
     private final LogState state;
@@ -47,7 +47,7 @@ public final class ProtocolExecutor {
     private final long nowMs;
 
     /**
-     * Creates an executor for one round.
+     * Creates an executor for one iteration.
      *
      * @param members ids of the live group members in this process; unlike the state, kept across recoveries
      */

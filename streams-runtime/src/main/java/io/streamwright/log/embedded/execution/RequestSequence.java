@@ -3,7 +3,7 @@ package io.streamwright.log.embedded.execution;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;
 
-/** Requests of one client that are executed in order within one round of the loop. */
+/** Requests of one client that are executed in order within one iteration of the loop. */
 public record RequestSequence(List<LogRequest> requests) implements LogRequest {
     public RequestSequence {
         requests = List.copyOf(requests);

@@ -2,7 +2,7 @@ package io.streamwright.log.embedded.execution;
 
 /** How the steps of a transaction are written. */
 public enum WriteSteps {
-    /** One atomic write per round of the loop, which is possible because all participants share one storage. */
+    /** One atomic write per iteration of the loop, which is possible because all participants share one storage. */
     TOGETHER,
     /**
      * One write per added participant, batch or set of offsets, and one synced write per decision, marker or

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that one round of the log writes, applied all or not at all.
+ * Everything that one iteration of the log's loop writes, applied all or not at all.
  *
  * <p>Owner: the log's loop. Storage reads it during {@link LogStorage#write} and keeps no reference.
  */

@@ -26,7 +26,7 @@ import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
  */
 public final class ConnectionCheck {
     private static final Duration DEFAULT_LIMIT = Duration.ofMinutes(1);
-    private static final int ROUND_MS = Math.toIntExact(Duration.ofSeconds(2).toMillis());
+    private static final int ATTEMPT_MS = Math.toIntExact(Duration.ofSeconds(2).toMillis());
 
     /** The settings to check for each kind of authentication failure. */
     private static final Map<Class<? extends AuthenticationException>, String> SETTINGS = new LinkedHashMap<>();
@@ -44,7 +44,7 @@ public final class ConnectionCheck {
     private final String addresses;
     private final String protocol;
     private final Duration limit;
-    private final IntConsumer question;
+    private final IntConsumer request;
     private final Clock clock;
     // Volatile: shared by all calling threads.
     private volatile boolean made;
@@ -54,9 +54,9 @@ public final class ConnectionCheck {
      *
      * @param addresses comma-separated broker addresses
      * @param client the client's settings
-     * @param question sends a request that needs no ACL, and waits up to the given milliseconds for the response
+     * @param request sends a request that needs no ACL, and waits up to the given milliseconds for the response
      */
-    public ConnectionCheck(String addresses, Map<String, ?> client, IntConsumer question, Clock clock) {
+    public ConnectionCheck(String addresses, Map<String, ?> client, IntConsumer request, Clock clock) {
         this.addresses = addresses;
         Object set = client.get(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG);
         this.protocol = set == null
@@ -66,7 +66,7 @@ public final class ConnectionCheck {
         this.limit = timeoutMs == null
                 ? DEFAULT_LIMIT
                 : Duration.ofMillis(Long.parseLong(String.valueOf(timeoutMs).trim()));
-        this.question = question;
+        this.request = request;
         this.clock = clock;
     }
 
@@ -81,7 +81,7 @@ public final class ConnectionCheck {
         long startNanos = clock.nanoTime();
         while (!made) {
             try {
-                question.accept(ROUND_MS);
+                request.accept(ATTEMPT_MS);
                 made = true;
             } catch (AuthenticationException refused) {
                 throw new InvalidConfigurationException(
@@ -89,7 +89,7 @@ public final class ConnectionCheck {
                                 + reason(refused) + "; check " + setting(refused),
                         refused);
             } catch (TimeoutException silence) {
-                String found = lookAround();
+                String found = probeListeners();
                 if (clock.nanoTime() - startNanos > limit.toNanos()) {
                     throw new TimeoutException("no broker responds: " + found + "; check bootstrap.servers", silence);
                 }
@@ -115,7 +115,7 @@ public final class ConnectionCheck {
      *
      * @throws InvalidConfigurationException if a broker uses a different security protocol
      */
-    private String lookAround() {
+    private String probeListeners() {
         List<String> found = new ArrayList<>();
         for (String address : addresses.split(",", -1)) {
             String server = address.trim();

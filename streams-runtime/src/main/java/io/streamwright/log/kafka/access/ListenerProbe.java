@@ -28,7 +28,7 @@ record ListenerProbe(String host, int port) {
     private static final short NO_CLIENT_ID = -1;
     private static final int REQUEST_BYTES = 10;
     /** A larger response length means that the peer is not using the Kafka protocol. */
-    private static final int MAX_ANSWER_BYTES = 64 * 1024;
+    private static final int MAX_RESPONSE_BYTES = 64 * 1024;
 
     /** Returns the probe of {@code host:port}. */
     static ListenerProbe of(String address) {
@@ -44,13 +44,13 @@ record ListenerProbe(String host, int port) {
      */
     Optional<String> protocol() throws IOException {
         try (Socket plain = connect()) {
-            if (isAnswered(plain)) {
-                return Optional.of(isAnswered(plain) ? "PLAINTEXT" : "SASL_PLAINTEXT");
+            if (getsResponse(plain)) {
+                return Optional.of(getsResponse(plain) ? "PLAINTEXT" : "SASL_PLAINTEXT");
             }
         }
         try (Socket tls = encrypted(connect())) {
-            if (isAnswered(tls)) {
-                return Optional.of(isAnswered(tls) ? "SSL" : "SASL_SSL");
+            if (getsResponse(tls)) {
+                return Optional.of(getsResponse(tls) ? "SSL" : "SASL_SSL");
             }
         }
         return Optional.empty();
@@ -74,7 +74,7 @@ record ListenerProbe(String host, int port) {
     }
 
     /** Sends an ApiVersions request. A SASL listener allows one before authentication and disconnects on the second. */
-    private static boolean isAnswered(Socket socket) throws IOException {
+    private static boolean getsResponse(Socket socket) throws IOException {
         ByteBuffer request = ByteBuffer.allocate(Integer.BYTES + REQUEST_BYTES)
                 .putInt(REQUEST_BYTES)
                 .putShort(API_VERSIONS)
@@ -83,12 +83,12 @@ record ListenerProbe(String host, int port) {
                 .putShort(NO_CLIENT_ID);
         try {
             socket.getOutputStream().write(request.array());
-            DataInputStream answer = new DataInputStream(socket.getInputStream());
-            int length = answer.readInt();
-            if (length < 0 || length > MAX_ANSWER_BYTES) {
+            DataInputStream response = new DataInputStream(socket.getInputStream());
+            int length = response.readInt();
+            if (length < 0 || length > MAX_RESPONSE_BYTES) {
                 return false;
             }
-            answer.readFully(new byte[length]);
+            response.readFully(new byte[length]);
             return true;
         } catch (EOFException | SocketException | SSLException closed) {
             return false;

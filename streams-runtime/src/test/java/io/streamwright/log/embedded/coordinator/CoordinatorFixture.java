@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A started coordinator whose decisions are applied at once, with what storage would hold of it. Owner: one test. */
+/** A started coordinator that applies decisions at once and keeps its stored records. */
 final class CoordinatorFixture {
     static final String ID = "app-0_0";
     static final long TIMEOUT_MS = 10_000;
@@ -49,7 +49,7 @@ final class CoordinatorFixture {
         return decision.outcome();
     }
 
-    /** Forgets the coordinator and starts a new one on what is stored; effects of the old one are lost. */
+    /** Restarts the coordinator from its stored records. Pending effects are lost. */
     void failOver() {
         effects.clear();
         coordinator = new TransactionCoordinator(CoordinatorLimits.DEFAULT);

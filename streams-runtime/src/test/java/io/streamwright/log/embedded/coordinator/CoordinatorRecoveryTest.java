@@ -40,7 +40,7 @@ class CoordinatorRecoveryTest {
         fixture.acknowledge(identity.transaction(), P1);
         // when
         fixture.failOver();
-        // then under its own epoch, to whoever has not acknowledged
+        // then under its own epoch, to the participants that have not acknowledged
         assertThat(fixture.effects)
                 .containsExactly(
                         new WriteMarkers(new EndMarker(identity.transaction(), TransactionEnd.COMMIT, 2), List.of(P0)));

@@ -92,7 +92,7 @@ class OwnershipTest {
     }
 
     @Test
-    void ownerFencedByTakeover_cannotGoOnBeforeTheNewOwnerOpens() {
+    void ownerFencedByTakeover_cannotContinueBeforeTheNewOwnerOpens() {
         // given
         ProducerIdentity old = fixture.openWith(P0);
         fixture.init();
@@ -161,7 +161,7 @@ class OwnershipTest {
     }
 
     @Test
-    void knownIdentityAfterTimeout_goesOn() {
+    void knownIdentityAfterTimeout_continues() {
         // given
         ProducerIdentity identity = fixture.openWith(P0);
         fixture.timeOut();

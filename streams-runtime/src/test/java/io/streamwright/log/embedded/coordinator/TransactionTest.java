@@ -238,7 +238,7 @@ class TransactionTest {
     }
 
     @Test
-    void commitJustAfterTimeout_isToldSoAndAbortGoesOn() {
+    void commitJustAfterTimeout_isToldSoAndAbortContinues() {
         // given (KAFKA-20785)
         ProducerIdentity identity = fixture.openWith(P0);
         fixture.timeOut();
@@ -299,7 +299,7 @@ class TransactionTest {
     }
 
     @Test
-    void ageThatBeganAnew_isWrittenOnce_andChangesNothingElse() {
+    void ageThatWasReset_isWrittenOnce_andChangesNothingElse() {
         // given
         ProducerIdentity identity = fixture.openWith(P0, P1);
         fixture.nowMs -= DAY_MS;

@@ -10,10 +10,10 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A loop that can do nothing any more still ends so that nobody waits for it. */
+/** A loop that has failed for good leaves no caller waiting. */
 final class LogLoopCloseTest {
     private static final long NOW_MS = 1_700_000_000_000L;
-    /** Every round ends with an error that no round survives. */
+    /** Every iteration of the loop ends with a fatal error. */
     private static final FaultPoints OUT_OF_MEMORY = point -> {
         throw new OutOfMemoryError("no heap at " + point);
     };
@@ -34,7 +34,7 @@ final class LogLoopCloseTest {
     }
 
     @Test
-    void errorInTheLastRoundToo_closesTheLog_andFailsEveryRequest() {
+    void errorInTheLastIterationToo_closesTheLog_andFailsEveryRequest() {
         // given
         CompletableFuture<@Nullable Void> first = posted();
         assertThatThrownBy(() -> loop.step(NOW_MS)).isInstanceOf(OutOfMemoryError.class);

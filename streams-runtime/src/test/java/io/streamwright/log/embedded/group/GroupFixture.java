@@ -13,7 +13,7 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** A group whose decisions are applied at once, with what storage would hold of it. Owner: one test. */
+/** A group that applies decisions at once and keeps its stored records. */
 final class GroupFixture {
     static final GroupId ID = new GroupId("app");
     static final TopicPartition T0 = new TopicPartition("in", 0);
@@ -40,7 +40,7 @@ final class GroupFixture {
         return decision.outcome();
     }
 
-    /** Forgets the state and builds it anew from what is stored. */
+    /** Rebuilds the state from storage. */
     void recover() {
         state = new GroupState(ID);
         stored.values().forEach(bytes -> state.apply(GroupRecordCodec.decode(bytes)));
@@ -50,7 +50,7 @@ final class GroupFixture {
         return ((JoinOutcome.Joined) take(state.decideJoin(memberId))).member();
     }
 
-    /** Adds an offset of the first partition to a transaction, as somebody who is no member. */
+    /** Adds an offset of the first partition to a transaction, as a client outside the group. */
     TxnOffsetOutcome add(ProducerIdentity producer, int sequence, long offset) {
         return add(GroupMember.NONE, producer, sequence, offset);
     }

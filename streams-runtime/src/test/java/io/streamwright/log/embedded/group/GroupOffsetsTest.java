@@ -48,7 +48,7 @@ class GroupOffsetsTest {
     }
 
     @Test
-    void pendingOffsets_makeTheAnswerUnstable() {
+    void pendingOffsets_makeTheResponseUnstable() {
         // given
         group.commitPlainly(GroupMember.NONE, 3);
         group.add(ALICE, 0, 5);

@@ -62,7 +62,7 @@ class PartitionAppendTest {
     }
 
     @Test
-    void repeatedBatch_isAnsweredWithItsOffsetAndNotAppended() {
+    void repeatedBatch_returnsItsOffsetAndIsNotAppended() {
         // given
         partition.append(BOB, 0, 5);
         partition.append(ALICE, 0, 3);

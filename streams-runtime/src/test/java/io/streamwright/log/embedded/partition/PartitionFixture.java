@@ -10,7 +10,7 @@ import io.streamwright.log.embedded.protocol.TransactionKey;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A partition whose decisions are applied at once, with everything that was. Owner: one test. */
+/** A partition whose decisions are applied at once, with everything that was. */
 final class PartitionFixture {
     static final PartitionId ID = new PartitionId(1, 0);
     static final ProducerIdentity ALICE = new ProducerIdentity(7, 3);

@@ -62,7 +62,7 @@ class PartitionMarkerTest {
 
     @Test
     void redeliveryByNewerCoordinator_succeedsWithoutSecondAppend() {
-        // given a marker whose answer was lost with its coordinator (KAFKA-19999)
+        // given a marker whose response was lost with its coordinator (KAFKA-19999)
         partition.append(ALICE, 0, 3);
         partition.commit(ALICE);
         partition.coordinatorEpoch = 2;
@@ -170,7 +170,7 @@ class PartitionMarkerTest {
         partition.append(ALICE, 0, 3);
         partition.commit(ALICE);
         partition.take(partition.state.decideExpireProducers(partition.nowMs + 10, 10));
-        // when a very late copy arrives, and the producer goes on
+        // when a very late copy arrives, and the producer continues
         MarkerOutcome late = partition.commit(ALICE);
         AppendOutcome next = partition.append(ALICE.next(), 0, 1);
         // then

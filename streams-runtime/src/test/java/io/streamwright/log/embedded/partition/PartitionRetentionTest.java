@@ -105,7 +105,7 @@ class PartitionRetentionTest {
     }
 
     @Test
-    void producerWhoseAgeBeganAnew_keepsWhatItMaySendAgain() {
+    void producerWhoseAgeWasReset_keepsWhatItMaySendAgain() {
         // given
         partition.append(ALICE, 0, 3);
         partition.nowMs -= 1_000_000;

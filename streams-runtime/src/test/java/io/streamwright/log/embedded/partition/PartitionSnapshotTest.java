@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class PartitionSnapshotTest {
 
-    /** Whatever was written, snapshot plus the batches behind it give the state that wrote them. */
+    /** A snapshot and the batches after it restore the state that wrote them. */
     @Property(tries = 300)
     void snapshotAndLaterBatches_giveTheLiveState(@ForAll long seed, @ForAll @IntRange(max = 60) int snapshotAt) {
         // given

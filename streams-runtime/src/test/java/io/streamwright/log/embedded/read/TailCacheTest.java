@@ -8,7 +8,7 @@ import io.streamwright.log.embedded.batch.RecordBatch;
 import io.streamwright.log.embedded.storage.PartitionKey;
 import org.junit.jupiter.api.Test;
 
-/** What the tail cache keeps, and what it counts. */
+/** Retention and size accounting of the tail cache. */
 final class TailCacheTest {
     private final PartitionView view = new PartitionView(new PartitionKey(0, "t", 0), PartitionVisibility.EMPTY);
 
@@ -29,7 +29,7 @@ final class TailCacheTest {
         for (int offset = 0; offset < 100; offset++) {
             cache.add(view, batchAt(offset));
         }
-        // then the same is taken back as was counted
+        // then exactly the counted size is released
         assertThat(view.kept(97)).isNull();
         assertThat(view.kept(98)).isNotNull();
         assertThat(view.kept(99)).isNotNull();

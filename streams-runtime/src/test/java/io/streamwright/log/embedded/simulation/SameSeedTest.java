@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A seed that fails can be looked at again: nothing but the seed decides what happens. */
+/** A run depends only on its seed, so a failure can be replayed. */
 @Tag("process")
 class SameSeedTest {
     private static final int SEEDS = 10;

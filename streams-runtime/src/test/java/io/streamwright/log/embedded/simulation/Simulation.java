@@ -9,9 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * One run from a seed: a time in which everything goes wrong, then a time in which nothing does and all work must come to an end.
- *
- * <p>Immutable.
+ * One run from a seed: a time in which everything goes wrong, then a time in which nothing does and all work must come
+ * to an end.
  */
 final class Simulation {
     private static final int LINES_KEPT = 400;
@@ -46,7 +45,7 @@ final class Simulation {
         return world;
     }
 
-    /** Runs a seed again, to see what happens, and returns the last lines of the trace; behind them what went wrong, if anything. */
+    /** Replays a seed, and returns the end of its trace, followed by the failure if there is one. */
     List<String> replay(long seed, int linesKept) {
         World world = World.drawn(seed, protocol, checks.get(), linesKept);
         try {
@@ -57,7 +56,7 @@ final class Simulation {
         return world.trace().lines();
     }
 
-    /** Returns a fingerprint of all that a seed does. */
+    /** Returns a fingerprint of a seed's trace. */
     long fingerprint(long seed) {
         World world = World.drawn(seed, protocol, checks.get(), 1);
         run(world);

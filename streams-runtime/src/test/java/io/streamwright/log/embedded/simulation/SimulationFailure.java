@@ -2,7 +2,7 @@ package io.streamwright.log.embedded.simulation;
 
 import java.util.List;
 
-/** A seed has failed; the message says how to see it again and what happened last. */
+/** A failed run. The message has the command to replay it and the end of the trace. */
 final class SimulationFailure extends AssertionError {
     private static final long serialVersionUID = 1L;
 

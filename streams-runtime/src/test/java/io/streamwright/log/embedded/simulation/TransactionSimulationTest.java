@@ -17,10 +17,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the transaction protocol in a cluster where everything goes wrong, and then nothing: whatever happened, every transaction is
- * wholly there or wholly absent, and every one ends.
+ * Runs the transaction protocol in a cluster with random faults, which then stop. Every transaction must be atomic and
+ * must end.
  *
- * <p>{@code -Dsim.from=S -Dsim.seeds=N} runs N seeds from S on; {@code -Dsim.seed=S} replays one and leaves its trace in a file.
+ * <p>{@code -Dsim.from=S -Dsim.seeds=N} runs N seeds from S on; {@code -Dsim.seed=S} replays one and leaves its trace
+ * in a file.
  */
 @Tag("slow")
 class TransactionSimulationTest {
@@ -50,7 +51,7 @@ class TransactionSimulationTest {
     void whateverFails_everyTransactionIsWholeAndEnds(long seed) {
         // when
         World world = simulation.run(seed);
-        // then, beside all that was checked at every step
+        // then, in addition to the checks at every step
         assertThat(world.favourites()).extracting(TaskClient::commits).allMatch(commits -> commits > 0);
     }
 

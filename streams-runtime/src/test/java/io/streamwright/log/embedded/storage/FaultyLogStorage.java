@@ -8,13 +8,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
-/** Storage on the heap that forgets what was not synced when the machine crashes, and fails when a test asks for it. */
+/** In-memory storage that loses unsynced writes in a crash, and fails on demand. */
 public final class FaultyLogStorage implements LogStorage {
     /** How a write fails. */
     public enum Failure {
         /** Nothing of it is stored. */
         NOTHING_WRITTEN,
-        /** It is stored, and only the answer is lost. */
+        /** It is stored, and only the response is lost. */
         ANSWER_LOST
     }
 
@@ -80,7 +80,9 @@ public final class FaultyLogStorage implements LogStorage {
         nextFailure = failure;
     }
 
-    /** Does something when the next write is stored and the log does not know it yet. Only for a log that is run by hand. */
+    /**
+     * Runs an action after the next write is stored, before the log learns of it. Only for a log that the test steps.
+     */
     public void afterNextWrite(Runnable what) {
         afterNextWrite = what;
     }
@@ -101,9 +103,9 @@ public final class FaultyLogStorage implements LogStorage {
     }
 
     /**
-     * Returns what is stored after a crash of the machine.
+     * Returns the storage after a machine crash.
      *
-     * @param unsyncedKept how many of the writes behind the last synced one happen to be stored
+     * @param unsyncedKept the number of unsynced writes that survive
      */
     public synchronized FaultyLogStorage afterCrash(int unsyncedKept) {
         FaultyLogStorage after = new FaultyLogStorage();

@@ -34,7 +34,7 @@ final class ConnectionCheckTest {
         assertThat(brokers.now).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(15));
     }
 
-    /** Their clock moves while somebody waits for them. Owner: the test. */
+    /** Their clock moves while somebody waits for them. */
     private static final class AwayBrokers implements Clock {
         private Duration now = Duration.ZERO;
         private Duration backAt = Duration.ZERO;

@@ -3,10 +3,9 @@ package io.streamwright.log.embedded.simulation.broken;
 import io.streamwright.log.embedded.simulation.cluster.Protocol;
 
 /**
- * A participant uses the answer that it is listed, though it has forgotten producers since it asked. Only a scenario finds this: chance
- * does not let a transaction time out, and be forgotten, while an answer is under way.
- *
- * <p>Immutable: holds nothing.
+ * A participant trusts a response that it was added to the transaction, although producers have expired since the
+ * request. Only a scripted scenario finds this: random runs do not time out and expire a transaction while a response
+ * is in flight.
  */
 public final class AnswersFromBeforeExpiry extends Protocol {
     @Override

@@ -7,19 +7,19 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * A rule that makes the protocol right, and what becomes of it when it is broken. Immutable.
+ * A protocol rule that is broken on purpose.
  *
- * @param name what is wrong then
+ * @param name the resulting bug
  * @param protocol the protocol without this rule
- * @param checks under which it is to be found
- * @param foundBy names of the checks, or of the state machines' exceptions, one of which has to catch it
+ * @param checks the checkers to run
+ * @param foundBy names of checkers or state machine exceptions, one of which must catch it
  */
 public record BrokenRule(String name, Protocol protocol, Supplier<Checks> checks, Set<String> foundBy) {
     public BrokenRule {
         foundBy = Set.copyOf(foundBy);
     }
 
-    /** Returns all that are tried, many of them as they were met elsewhere. */
+    /** Returns all broken rules. Many are bugs reported for other logs. */
     public static List<BrokenRule> all() {
         return List.of(
                 seen(
@@ -83,7 +83,7 @@ public record BrokenRule(String name, Protocol protocol, Supplier<Checks> checks
         return new BrokenRule(name, protocol, Checks::all, Set.of(foundBy));
     }
 
-    /** Watched from outside: by what clients are answered and readers see. */
+    /** Checked only through the responses to clients and the records that readers see. */
     private static BrokenRule seen(String name, Protocol protocol, String... foundBy) {
         return new BrokenRule(name, protocol, Checks::ofWhatIsSeen, Set.of(foundBy));
     }

@@ -7,11 +7,7 @@ import io.streamwright.log.embedded.partition.PartitionState;
 import io.streamwright.log.embedded.protocol.Decision;
 import io.streamwright.log.embedded.simulation.cluster.Protocol;
 
-/**
- * A partition does not notice that a batch is a copy.
- *
- * <p>Immutable: holds nothing.
- */
+/** A partition does not notice that a batch is a copy. */
 final class DuplicateAppends extends Protocol {
     @Override
     protected Decision<PartitionRecord, AppendOutcome> append(

@@ -13,11 +13,7 @@ import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.simulation.cluster.Protocol;
 import java.util.Set;
 
-/**
- * Neither the coordinator nor a partition refuses a fenced producer; its batch becomes one of its successor's.
- *
- * <p>Immutable: holds nothing.
- */
+/** Neither the coordinator nor a partition refuses a fenced producer; its batch becomes one of its successor's. */
 final class FencedAppends extends Protocol {
     @Override
     protected Decision<CoordinatorRecord, AddOutcome> add(

@@ -12,11 +12,7 @@ import io.streamwright.log.embedded.simulation.cluster.Protocol;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A partition takes a marker for the end of whatever transaction of the producer is open.
- *
- * <p>Immutable: holds nothing.
- */
+/** A partition lets a marker end any open transaction of its producer. */
 final class OldMarkerEndsNew extends Protocol {
     @Override
     protected Decision<PartitionRecord, MarkerOutcome> mark(PartitionState partition, EndMarker marker, long nowMs) {

@@ -9,11 +9,7 @@ import io.streamwright.log.embedded.protocol.Decision;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.util.Optional;
 
-/**
- * Puts a batch where it does not belong: behind the last one of the producer's open transaction.
- *
- * <p>Immutable: holds nothing.
- */
+/** Wrongly appends a batch to the producer's open transaction. */
 final class OpenBatches {
     private OpenBatches() {}
 

@@ -15,11 +15,7 @@ import io.streamwright.log.embedded.simulation.cluster.Protocol;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The coordinator aborts a transaction whose commit it is asked for a second time.
- *
- * <p>Immutable: holds nothing.
- */
+/** The coordinator aborts a transaction whose commit it is asked for a second time. */
 final class RepeatedEndAborts extends Protocol {
     @Override
     protected Decision<CoordinatorRecord, EndOutcome> end(

@@ -10,11 +10,7 @@ import io.streamwright.log.embedded.protocol.Decision;
 import io.streamwright.log.embedded.simulation.cluster.Protocol;
 import java.util.Optional;
 
-/**
- * Who opens a transactional id gets the epoch that is there.
- *
- * <p>Immutable: holds nothing.
- */
+/** Opening a transactional id does not bump its epoch. */
 final class SameIdentityAgain extends Protocol {
     @Override
     protected Decision<CoordinatorRecord, InitOutcome> init(

@@ -9,11 +9,7 @@ import io.streamwright.log.embedded.protocol.ParticipantView;
 import io.streamwright.log.embedded.simulation.cluster.Protocol;
 import java.util.OptionalLong;
 
-/**
- * A partition takes a marker only if its epoch is greater than the one it knows.
- *
- * <p>Immutable.
- */
+/** A partition takes a marker only if its epoch is greater than the one it knows. */
 final class StrictMarkerEpoch extends Protocol {
     private final boolean deliversAfterRefusal;
 

@@ -8,9 +8,8 @@ import io.streamwright.log.embedded.protocol.Decision;
 import io.streamwright.log.embedded.simulation.cluster.Protocol;
 
 /**
- * The coordinator takes a partition without a leader for deleted; perhaps partitions let data join an older transaction, too.
- *
- * <p>Immutable.
+ * The coordinator takes a partition without a leader for deleted; perhaps partitions let data join an older
+ * transaction, too.
  */
 final class UnavailableIsDeleted extends Protocol {
     private final boolean joinsOlder;

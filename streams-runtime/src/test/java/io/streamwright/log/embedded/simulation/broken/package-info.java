@@ -1,3 +1,3 @@
-/** The protocol with one rule broken at a time: what the simulation has to find. */
+/** Variants of the protocol with one bug each, which the simulation must find. */
 @org.jspecify.annotations.NullMarked
 package io.streamwright.log.embedded.simulation.broken;

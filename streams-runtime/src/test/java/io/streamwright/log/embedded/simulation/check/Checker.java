@@ -20,9 +20,9 @@ import io.streamwright.log.embedded.protocol.TransactionKey;
 import io.streamwright.log.embedded.simulation.cluster.World;
 
 /**
- * One rule that every run has to keep. It is told what happens; what breaks the rule it answers with a {@link Violation}.
+ * An invariant of every run. A checker receives events and throws a {@link Violation} if they break it.
  *
- * <p>{@code Durable} means that no crash can undo it: what a machine has decided and not yet written is told of separately.
+ * <p>"Durable" means that no crash can undo it. Decisions that are not yet written are separate events.
  */
 public interface Checker {
 
@@ -67,10 +67,10 @@ public interface Checker {
     /** A client has got an identity: by opening its id or by ending a transaction. */
     default void identityGiven(World world, ProducerIdentity identity, String client) {}
 
-    /** A client that waited for it has got the answer to its request to end a transaction. */
+    /** A waiting client has received the response to its commit or abort. */
     default void endAnswered(World world, ProducerIdentity producer, TransactionEnd end, EndOutcome outcome) {}
 
-    /** A client was told to try the same again, so many times in a row since faults have stopped. */
+    /** A client was told to retry, {@code times} in a row since faults stopped. */
     default void toldToRetry(World world, String client, int times) {}
 
     /** A leader responds to a request. */

@@ -22,11 +22,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * Tells every checker of a run what happens.
- *
- * <p>Owner: one simulation.
- */
+/** Dispatches events to all checkers of a run. */
 public final class Checks {
     private final List<Checker> checkers;
     private World world;
@@ -35,14 +31,14 @@ public final class Checks {
         this.checkers = checkers;
     }
 
-    /** Makes all there are: S1 to S12 and L1 to L5, and what readers see. */
+    /** Returns all checkers: safety (S1 to S12), liveness (L1 to L5) and the readers' view. */
     public static Checks all() {
         return new Checks(Stream.concat(safety(), liveness()).toList());
     }
 
     public static Checks allAnd(Checker extra) { return new Checks(Stream.concat(all().checkers.stream(), Stream.of(extra)).toList()); }
 
-/** Makes those that see only what clients and readers see, or never see. */
+/** Returns the checkers that use only the view of clients and readers. */
     public static Checks ofWhatIsSeen() {
         return new Checks(List.of(new Convergence(), new SequentialModel(), new RetriesSucceed()));
     }
@@ -80,7 +76,7 @@ public final class Checks {
         return checkers;
     }
 
-    /** Says what world it is; once, before anything happens. */
+    /** Sets the world, once, before the first event. */
     public void watch(World watched) {
         world = watched;
     }

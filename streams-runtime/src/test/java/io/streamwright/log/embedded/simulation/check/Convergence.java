@@ -7,9 +7,8 @@ import io.streamwright.log.embedded.coordinator.TransactionState;
 import io.streamwright.log.embedded.simulation.cluster.World;
 
 /**
- * Once faults have stopped, every client gets on with its work, and everything comes to rest within a bounded time with nothing open.
- *
- * <p>Owner: one simulation.
+ * Once faults have stopped, every client gets on with its work, and everything comes to rest within a bounded time with
+ * nothing open.
  */
 final class Convergence implements Checker {
     private static final long BOUND_MS = 60_000;

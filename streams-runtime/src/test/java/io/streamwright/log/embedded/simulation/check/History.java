@@ -10,11 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The decisions that are durable, as one checker has seen them.
- *
- * <p>Owner: one checker.
- */
+/** The decisions that are durable, as one checker has seen them. */
 final class History {
     private final Map<TransactionKey, EndedTransaction> decisions = new HashMap<>();
 
@@ -38,7 +34,7 @@ final class History {
         return decisions.get(producer.transaction());
     }
 
-    /** Returns what the record says about a transactional id. */
+    /** Returns the record's transaction metadata, if it has any. */
     static Optional<TransactionMetadata> metadataOf(CoordinatorRecord record) {
         return record instanceof CoordinatorRecord.IdUpdated updated
                 ? Optional.of(updated.metadata())

@@ -13,10 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Whatever is PREPARED on disk is prepared in the coordinator's memory too, or further, and each marker that is not acknowledged is in
- * its care.
- *
- * <p>Owner: one simulation.
+ * A transaction that is prepared on disk is at least prepared in the coordinator's memory, and each unacknowledged
+ * marker is being delivered.
  */
 final class L1PreparedIsOwned implements Checker {
     @Override

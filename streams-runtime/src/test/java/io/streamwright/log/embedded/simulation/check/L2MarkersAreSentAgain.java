@@ -10,11 +10,7 @@ import io.streamwright.log.embedded.simulation.cluster.World;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * A marker that is not acknowledged is sent again within a bounded time, once faults have stopped.
- *
- * <p>Owner: one simulation.
- */
+/** A marker that is not acknowledged is sent again within a bounded time, once faults have stopped. */
 final class L2MarkersAreSentAgain implements Checker {
     private static final long BOUND_MS = 3_000;
 

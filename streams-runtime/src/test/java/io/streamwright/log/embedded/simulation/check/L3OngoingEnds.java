@@ -10,9 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Every transaction ends within its timeout, once faults have stopped: by its owner, by another owner or by the coordinator.
- *
- * <p>Owner: one simulation.
+ * Every transaction ends within its timeout, once faults have stopped: by its owner, by another owner or by the
+ * coordinator.
  */
 final class L3OngoingEnds implements Checker {
     private static final long SLACK_MS = 3_000;

@@ -8,11 +8,7 @@ import io.streamwright.log.embedded.simulation.cluster.World;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * An epoch rises by one at a time: what was decided and never became durable has used none.
- *
- * <p>Owner: one simulation.
- */
+/** An epoch rises by one at a time: a decision that never became durable consumes none. */
 final class L4FailedWriteRaisesNothing implements Checker {
     private final Map<Long, Long> epochs = new HashMap<>();
 

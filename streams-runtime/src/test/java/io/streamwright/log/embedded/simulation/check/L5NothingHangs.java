@@ -13,10 +13,8 @@ import io.streamwright.log.embedded.protocol.TransactionKey;
 import io.streamwright.log.embedded.simulation.cluster.World;
 
 /**
- * A transaction that is open in a partition is one that the coordinator will end: ongoing or prepared, with this partition in its list
- * (the check of KIP-664).
- *
- * <p>Owner: one simulation.
+ * A transaction that is open in a partition is one that the coordinator will end: ongoing or prepared, with this
+ * partition in its list (the check of KIP-664).
  */
 final class L5NothingHangs implements Checker {
     private boolean changed;

@@ -4,11 +4,7 @@ import static io.streamwright.log.embedded.simulation.check.Violation.unless;
 
 import io.streamwright.log.embedded.simulation.cluster.World;
 
-/**
- * A client that is told to retry succeeds within a bounded number of retries, once faults have stopped.
- *
- * <p>Owner: one simulation.
- */
+/** A client that is told to retry succeeds within a bounded number of retries, once faults have stopped. */
 final class RetriesSucceed implements Checker {
     private static final int BOUND = 150;
 

@@ -15,11 +15,7 @@ import io.streamwright.log.embedded.simulation.cluster.World;
 import java.util.HashSet;
 import java.util.Set;
 
-/**
- * A participant is in the coordinator's durable list before it holds anything of the transaction.
- *
- * <p>Owner: one simulation.
- */
+/** A participant is in the coordinator's durable list before it holds anything of the transaction. */
 final class S10ListedBeforeFirstByte implements Checker {
     private final Set<Listed> listed = new HashSet<>();
 

@@ -14,11 +14,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Who asks again how its transaction ended is told so, whatever happened in between: success for what was decided, fenced or timed out
- * for what was not. Only an id that was not used for long, and has expired, is not known any more; and who comes back after another
- * owner has ended transactions of its own is fenced.
- *
- * <p>Owner: one simulation.
+ * A retried commit or abort succeeds if it matches the decision, and is otherwise reported as fenced or timed out.
+ * There are two exceptions: an expired id is unknown, and a client is fenced once a newer owner has ended a
+ * transaction.
  */
 final class S11RetryOfEndGetsItsAnswer implements Checker {
     private final History history = new History();

@@ -7,11 +7,7 @@ import io.streamwright.log.embedded.simulation.cluster.World;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * No identity is ever given to two clients.
- *
- * <p>Owner: one simulation.
- */
+/** No identity is ever given to two clients. */
 final class S12IdentityIsGivenOnce implements Checker {
     private final Map<ProducerIdentity, String> owners = new HashMap<>();
 

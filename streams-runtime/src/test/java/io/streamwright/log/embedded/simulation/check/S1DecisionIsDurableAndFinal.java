@@ -12,11 +12,7 @@ import io.streamwright.log.embedded.protocol.TransactionEnd;
 import io.streamwright.log.embedded.protocol.TransactionKey;
 import io.streamwright.log.embedded.simulation.cluster.World;
 
-/**
- * A decision is durable before anything of it is sent, stored or seen, and never changes.
- *
- * <p>Owner: one simulation.
- */
+/** A decision is durable before anything of it is sent, stored or seen, and never changes. */
 final class S1DecisionIsDurableAndFinal implements Checker {
     private final History history = new History();
 

@@ -12,11 +12,7 @@ import io.streamwright.log.embedded.protocol.PartitionId;
 import io.streamwright.log.embedded.protocol.TransactionKey;
 import io.streamwright.log.embedded.simulation.cluster.World;
 
-/**
- * A marker ends the transaction that it names, and no other.
- *
- * <p>Owner: one simulation.
- */
+/** A marker ends the transaction that it names, and no other. */
 final class S2MarkerEndsTheTransactionItNames implements Checker {
     @Override
     public void markerDecided(

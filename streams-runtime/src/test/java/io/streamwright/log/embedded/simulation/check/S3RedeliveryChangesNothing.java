@@ -17,10 +17,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A marker of a transaction that has ended here is a success, and is not stored a second time; unless the producer was forgotten
- * since, as it wrote nothing for long.
- *
- * <p>Owner: one simulation.
+ * A marker of a transaction that has ended here is a success, and is not stored a second time; unless the producer was
+ * forgotten since, as it wrote nothing for long.
  */
 final class S3RedeliveryChangesNothing implements Checker {
     private final Set<Told> told = new HashSet<>();

@@ -12,10 +12,8 @@ import io.streamwright.log.embedded.protocol.TransactionKey;
 import io.streamwright.log.embedded.simulation.cluster.World;
 
 /**
- * A marker that names a newer transaction than the one that is open is refused, and the answer says what is open. No such marker may
- * be sent at all: the older transaction has ended first.
- *
- * <p>Owner: one simulation.
+ * A marker that names a newer transaction than the one that is open is refused, and the response names the open
+ * transaction. No such marker may be sent at all: the older transaction has ended first.
  */
 final class S4ForeignMarkerIsRefused implements Checker {
     @Override

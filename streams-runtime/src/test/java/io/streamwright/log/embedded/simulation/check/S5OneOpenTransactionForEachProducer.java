@@ -8,11 +8,7 @@ import io.streamwright.log.embedded.protocol.PartitionId;
 import io.streamwright.log.embedded.protocol.TransactionKey;
 import io.streamwright.log.embedded.simulation.cluster.World;
 
-/**
- * Data of one transaction never joins another that is open.
- *
- * <p>Owner: one simulation.
- */
+/** Data of one transaction never joins another that is open. */
 final class S5OneOpenTransactionForEachProducer implements Checker {
     @Override
     public void partitionWrites(World world, PartitionId partition, PartitionRecord record) {

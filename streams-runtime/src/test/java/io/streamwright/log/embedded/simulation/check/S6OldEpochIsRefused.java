@@ -17,10 +17,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Nothing of a transaction is taken once it has ended here, however long ago that was; and nothing is taken under another identity
- * than its own.
- *
- * <p>Owner: one simulation.
+ * Nothing of a transaction is taken once it has ended here, however long ago that was; and nothing is taken under
+ * another identity than its own.
  */
 final class S6OldEpochIsRefused implements Checker {
     private final Set<Ended> ended = new HashSet<>();

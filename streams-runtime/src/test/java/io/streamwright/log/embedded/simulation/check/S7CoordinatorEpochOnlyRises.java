@@ -10,9 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The coordinator's epoch never falls, in its own log and in each partition; who was replaced decides nothing.
- *
- * <p>Owner: one simulation.
+ * The coordinator's epoch never falls, in its own log and in each partition; a replaced coordinator decides nothing.
  */
 final class S7CoordinatorEpochOnlyRises implements Checker {
     private final Map<PartitionId, Integer> seen = new HashMap<>();

@@ -18,11 +18,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * A transaction is complete only when each participant has durably recorded its end, or is proven to be deleted.
- *
- * <p>Owner: one simulation.
- */
+/** A transaction is complete only when each participant has durably recorded its end, or is proven to be deleted. */
 final class S8CompleteWhenEverybodyWasTold implements Checker {
     private final Map<TransactionKey, Set<Participant>> untold = new HashMap<>();
     private final Map<TransactionKey, Set<Participant>> told = new HashMap<>();

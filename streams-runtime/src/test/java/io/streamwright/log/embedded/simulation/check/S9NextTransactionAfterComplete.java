@@ -9,11 +9,7 @@ import io.streamwright.log.embedded.simulation.cluster.World;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * A transactional id begins a transaction, or gets an owner, only when its last transaction is complete.
- *
- * <p>Owner: one simulation.
- */
+/** A transactional id begins a transaction, or gets an owner, only when its last transaction is complete. */
 final class S9NextTransactionAfterComplete implements Checker {
     private final Map<String, TransactionMetadata> latest = new HashMap<>();
 

@@ -11,10 +11,8 @@ import java.util.List;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
- * What readers see of each partition is what a single process without any fault would have written up to the committed offset:
- * everything, in order, nothing twice.
- *
- * <p>Owner: one simulation.
+ * Readers see in each partition exactly the records that a single fault-free process would have written up to the
+ * committed offset, in order.
  */
 final class SequentialModel implements Checker {
     @Override

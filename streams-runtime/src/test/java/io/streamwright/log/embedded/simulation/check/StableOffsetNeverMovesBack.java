@@ -8,11 +8,7 @@ import io.streamwright.log.embedded.simulation.cluster.World;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * The last stable offset of a partition never moves back and never passes an open transaction.
- *
- * <p>Owner: one simulation.
- */
+/** The last stable offset of a partition never moves back and never passes an open transaction. */
 final class StableOffsetNeverMovesBack implements Checker {
     private final Map<PartitionId, Long> before = new HashMap<>();
 

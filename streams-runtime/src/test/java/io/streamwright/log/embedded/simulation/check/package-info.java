@@ -1,3 +1,3 @@
-/** What must hold of every run: one class for each rule. */
+/** The invariants of every run, one class each. */
 @org.jspecify.annotations.NullMarked
 package io.streamwright.log.embedded.simulation.check;

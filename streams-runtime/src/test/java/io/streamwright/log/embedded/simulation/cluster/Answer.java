@@ -7,8 +7,7 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client learns of its request: nothing against it, or the category of the exception that a client of the log would get.
- * Immutable.
+ * The result of a request as a client of the log sees it.
  *
  * @param category null for a success
  * @param error the class of the exception; null for a success

@@ -6,11 +6,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Requests to whoever leads a shard, and their replies.
- *
- * <p>Owner: one simulation.
- */
+/** Requests to a shard's leader, and their replies. */
 final class Calls {
     private static final int TIMEOUT_MS = 400;
     private static final int PAUSE_MS = 50;
@@ -28,7 +24,7 @@ this.checks = checks;
     }
 
     /**
-     * What a leader does about a request.
+     * Executes a request on the leader.
      *
      * @param <O> the reply
      */

@@ -15,11 +15,7 @@ import java.util.Optional;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One transaction of a client: some inputs, their copies, and the offset behind the inputs; several requests are under way at once.
- *
- * <p>Owner: one simulation.
- */
+/** A client's transaction: copies of some inputs, and the next input offset. Several requests are in flight at once. */
 final class ClientTransaction {
     private static final int IN_FLIGHT = 3;
 
@@ -151,7 +147,7 @@ final class ClientTransaction {
         }));
     }
 
-    /** Looks the partition up anew; if it does not exist any more, the transaction begins again without it. */
+    /** Refreshes the partition's metadata. If it was deleted, aborts so that the transaction is retried without it. */
     private void refresh(Operation operation) {
         Participation.Append append = operation.append;
         if (append != null && world.directory().isDeleted(append.partition())) {

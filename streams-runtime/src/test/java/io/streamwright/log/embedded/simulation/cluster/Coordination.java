@@ -19,11 +19,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * The coordinator at work in the leader of its shard: carries out what it decides.
- *
- * <p>Owner: one simulation.
- */
+/** Runs the coordinator on its shard's leader and executes its decisions. */
 final class Coordination {
     private final World world;
     private final ShardLeader leader;
@@ -123,9 +119,9 @@ final class Coordination {
         return records;
     }
 
-    /** Calls back with what the coordinator knows now, once all of it is durable. */
-    <O> void whenDurable(Function<TransactionCoordinator, O> question, Consumer<O> reply) {
-        O answer = question.apply(coordinator);
+    /** Queries the coordinator now, and calls back once that state is durable. */
+    <O> void whenDurable(Function<TransactionCoordinator, O> query, Consumer<O> reply) {
+        O answer = query.apply(coordinator);
         leader.write(List.of(), () -> reply.accept(answer));
     }
 

@@ -4,11 +4,7 @@ import io.streamwright.log.embedded.coordinator.TransactionCoordinator;
 import io.streamwright.log.embedded.protocol.Participant;
 import io.streamwright.log.embedded.protocol.TransactionKey;
 
-/**
- * The coordinator that leads its shard at the moment, as checkers see it.
- *
- * <p>Owner: one simulation.
- */
+/** The coordinator that leads its shard at the moment, as checkers see it. */
 public final class CoordinatorInOffice {
     private final ShardLeader leader;
 
@@ -16,12 +12,12 @@ public final class CoordinatorInOffice {
         this.leader = leader;
     }
 
-    /** Returns what it has in memory, which is ahead of the disk. */
+    /** Returns its in-memory state, which is ahead of the disk. */
     public TransactionCoordinator coordinator() {
         return leader.machines().coordinator();
     }
 
-    /** Returns whether all that it has in memory is on disk, too. */
+    /** Returns whether its whole in-memory state is durable. */
     public boolean isAllDurable() {
         return leader.isAllDurable();
     }

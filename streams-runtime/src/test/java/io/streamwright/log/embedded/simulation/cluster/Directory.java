@@ -11,9 +11,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Says who leads which shard and which partitions were deleted; sees to it that each shard gets a leader again.
- *
- * <p>Owner: one simulation. It is the one part of the world that does not fail, as its own replication is not what is tested.
+ * The cluster's controller: elects shard leaders and tracks deleted partitions. It never fails, because its replication
+ * is not under test.
  */
 public final class Directory {
     private static final int LOOK_EVERY_MS = 150;
@@ -45,7 +44,7 @@ public final class Directory {
         look();
     }
 
-    // ---- questions
+    // ---- queries
 
     OptionalInt leaderOf(int shard) {
         Integer leader = leaders.get(shard);
@@ -79,7 +78,7 @@ deleted.add(participant);
         loading.values().removeIf(load -> load.node == node);
     }
 
-    /** Makes another node, or the same again, the leader, whatever the present one thinks of it. */
+    /** Elects a leader, possibly the same node, without telling the current one. */
     void failOver(int shard) {
         List<Node> living = nodes.stream().filter(Node::isUp).toList();
         if (!living.isEmpty()) {

@@ -14,11 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * All that is durable in the cluster, and what read-committed readers have seen of it.
- *
- * <p>Owner: one simulation.
- */
+/** The cluster's durable state, and the records that read-committed readers have seen. */
 public final class Disk {
     private final World world;
     private final Checks checks;
@@ -90,7 +86,7 @@ public final class Disk {
         contents.forEach(this::read);
     }
 
-    /** Checks that the state machines of a shard, built anew from its frames, are what their records made of them one by one. */
+    /** Checks that a shard's state, recovered from its frames, equals the state built record by record. */
     void checkRecovered(Machines recovered, int shard) {
         if (shard == Layout.COORDINATOR_SHARD) {
             TransactionCoordinator coordinator = recovered.coordinator();

@@ -4,11 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/**
- * Somebody on the network, who may die and come back: what was sent to an earlier life does not reach the next.
- *
- * <p>Owner: one simulation.
- */
+/** A network endpoint that may crash and restart. Messages to an earlier incarnation are lost. */
 abstract class Endpoint {
     private final String name;
     private final Map<Integer, Integer> knownLeaders = new HashMap<>();
@@ -45,7 +41,7 @@ abstract class Endpoint {
         up = true;
     }
 
-    /** Returns who leads a shard as far as is known here, which may be out of date; asks the directory if nothing is. */
+    /** Returns the cached leader of a shard, which may be stale; asks the directory if none is cached. */
     OptionalInt leaderOf(int shard, Directory directory) {
         Integer known = knownLeaders.get(shard);
         if (known != null) {

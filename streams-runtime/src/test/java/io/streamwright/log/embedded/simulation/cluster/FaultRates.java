@@ -1,12 +1,13 @@
 package io.streamwright.log.embedded.simulation.cluster;
 
 /**
- * How often things go wrong. Immutable.
+ * How often things go wrong.
  *
  * @param drop probability that a message is lost
  * @param duplicate probability that a message arrives twice
  * @param late probability that a message takes seconds
- * @param disasterEveryMs mean time between a disaster and the next: a crash, a fail-over, a cut, a clock that jumps; 0 for never
+ * @param disasterEveryMs mean time between a disaster and the next: a crash, a fail-over, a cut, a clock that jumps; 0
+ *     for never
  */
 public record FaultRates(double drop, double duplicate, double late, int disasterEveryMs) {
     /** Nothing ever goes wrong. */

@@ -26,9 +26,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write as its bytes stand on disk: whole if the checksum says so, and otherwise not there at all. It uses the product's codecs.
- *
- * <p>Immutable: holds nothing.
+ * One write as its bytes stand on disk: whole if the checksum says so, and otherwise not there at all. It uses the
+ * product's codecs.
  */
 final class Frame {
     private static final int COORDINATOR = 0;
@@ -56,7 +55,7 @@ final class Frame {
         return checksum.getValue();
     }
 
-    /** Returns what a frame holds; nothing if it was torn. */
+    /** Returns a frame's records; empty if it is torn. */
     static Optional<List<StoredRecord>> decode(byte[] bytes) {
         if (bytes.length < Long.BYTES || ByteBuffer.wrap(bytes).getLong() != checksum(bytes)) {
             return Optional.empty();

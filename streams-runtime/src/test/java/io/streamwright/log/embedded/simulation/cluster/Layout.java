@@ -10,13 +10,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What the cluster consists of, and which state machines share a disk. Immutable.
+ * The shape of the cluster, and which state machines share a disk.
  *
  * @param nodes how many nodes there are
  * @param shards how many disks
  * @param shardOf the disk of each partition and group; the coordinator is on disk 0
- * @param settlesAtOnce whether a transaction is decided, told and completed in one write; then all share one disk, as in the
- *     embedded log
+ * @param settlesAtOnce whether a transaction is decided, told and completed in one write; then all share one disk, as
+ *     in the embedded log
  */
 public record Layout(int nodes, int shards, Map<Participant, Integer> shardOf, boolean settlesAtOnce) {
     /** The shard of the coordinator; others may be there, too. */

@@ -11,11 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * State machines of the protocol side by side: those of a shard, or those of the whole cluster as they are on disk.
- *
- * <p>Owner: one simulation.
- */
+/** State machines of the protocol side by side: those of a shard, or those of the whole cluster as they are on disk. */
 public final class Machines {
     /** Short, so that a clock that jumps by a day makes ids and producers expire. */
     public static final CoordinatorLimits LIMITS = new CoordinatorLimits(60_000, 600_000);

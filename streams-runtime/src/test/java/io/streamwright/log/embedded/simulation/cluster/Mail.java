@@ -1,15 +1,13 @@
 package io.streamwright.log.embedded.simulation.cluster;
 
 /**
- * What is on the outside of a message, so that a scenario can hold up just what it is about. Immutable.
+ * A message's envelope, by which a scenario selects the messages to delay.
  *
- * @param subject what the request is about
- * @param isReply whether this is the answer
- * @param shard whose leader is, or was, asked
+ * @param shard the shard whose leader receives the request
  */
 public record Mail(Subject subject, boolean isReply, int shard) {
 
-    /** What a request is about. */
+    /** The request type. */
     public enum Subject {
         /** Opening a transactional id. */
         INIT,

@@ -4,10 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sees to it that things go wrong: crashes, fail-overs, cuts in the network, clocks that jump, disks that crawl, clients that hang or
- * meet a rival, a topic that is deleted.
- *
- * <p>Owner: one simulation.
+ * Sees to it that things go wrong: crashes, fail-overs, cuts in the network, clocks that jump, disks that crawl,
+ * clients that hang or meet a rival, a topic that is deleted.
  */
 final class Nemesis {
     private static final long DAY_MS = 86_400_000;

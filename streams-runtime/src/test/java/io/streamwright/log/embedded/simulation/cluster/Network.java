@@ -8,11 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Carries messages, and loses, doubles, delays and reorders them.
- *
- * <p>Owner: one simulation.
- */
+/** Carries messages, and loses, doubles, delays and reorders them. */
 public final class Network {
     private static final int LATE_MS = 4_000;
 
@@ -34,7 +30,7 @@ this.checks = checks;
     /**
      * Sends a message.
      *
-     * @param delivery what its arrival does; perhaps never, perhaps twice
+     * @param delivery runs on arrival: never, once or twice
      */
     void send(String from, String to, Mail mail, Supplier<String> what, Runnable delivery) {
         for (Held held : holds) {
@@ -66,11 +62,7 @@ trace.add(time, from, () -> "=> " + to + ": " + what.get() + " (a second time)")
         return late ? time.between(20, LATE_MS) : time.between(1, 10);
     }
 
-    /**
-     * Messages that were stopped on their way.
-     *
-     * <p>Owner: one simulation.
-     */
+    /** Messages that were stopped on their way. */
     public static final class Held {
         private final Predicate<Mail> which;
         private final List<Runnable> deliveries = new ArrayList<>();
@@ -97,7 +89,7 @@ trace.add(time, from, () -> "=> " + to + ": " + what.get() + " (a second time)")
         holds.remove(held);
     }
 
-    /** Lets the messages that were stopped arrive now, each so many times, and stops no further ones. */
+    /** Delivers each held message {@code times} times, and stops holding. */
     void deliver(Held held, int times) {
         holds.remove(held);
         for (int i = 0; i < times; i++) {

@@ -5,11 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A process that leads shards, with a clock of its own.
- *
- * <p>Owner: one simulation.
- */
+/** A process that leads shards, with a clock of its own. */
 public final class Node extends Endpoint {
     private final int index;
     private final World world;
@@ -26,7 +22,7 @@ public final class Node extends Endpoint {
         return index;
     }
 
-    /** Returns what the node believes the time is. */
+    /** Returns the time by this node's clock. */
     long nowMs() {
         return world.time().nowMs() + clockOffsetMs;
     }

@@ -19,9 +19,8 @@ import io.streamwright.log.embedded.protocol.TransactionEnd;
 import java.util.Set;
 
 /**
- * The rules by which the cluster works: those of the product, unless a test overrides one to see that breaking it is found.
- *
- * <p>Immutable: holds nothing.
+ * The rules by which the cluster works: those of the product, unless a test overrides one to see that breaking it is
+ * found.
  */
 public class Protocol {
     /** The product's rules. */
@@ -59,7 +58,7 @@ public class Protocol {
 
     // ---- the executor
 
-    /** Whether markers wait until the decision that they tell of is durable. */
+    /** Whether markers wait until their decision is durable. */
     protected boolean syncsBeforeMarkers() {
         return true;
     }
@@ -74,12 +73,12 @@ public class Protocol {
         return true;
     }
 
-    /** Whether a decided transaction is delivered until it is acknowledged, whatever else is answered. */
+    /** Whether a marker is resent until it is acknowledged, even after a refusal. */
     protected boolean deliversAfterRefusal() {
         return true;
     }
 
-    /** Whether an answer that a participant was listed counts for nothing once producers were forgotten here. */
+    /** Whether a response that a participant was added is ignored once producers have expired there. */
     protected boolean dropsAnswersFromBeforeExpiry() {
         return true;
     }

@@ -5,10 +5,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Makes a line of a trace short enough to be read: {@code p3:17} is a producer id and its epoch, {@code txn 3:17} the transaction with
- * that data, {@code t1-0} partition 0 of topic 1.
- *
- * <p>Immutable: holds nothing.
+ * Creates a line of a trace short enough to be read: {@code p3:17} is a producer id and its epoch, {@code txn 3:17} the
+ * transaction with that data, {@code t1-0} partition 0 of topic 1.
  */
 final class ReadableLine {
     private static final Map<Pattern, String> SHORT = new LinkedHashMap<>();

@@ -17,11 +17,7 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
-/**
- * A cluster in which nothing goes wrong but what a test asks for, step by step; all checks watch it.
- *
- * <p>Owner: one test.
- */
+/** A cluster with only the faults that a test scripts, under all checkers. */
 public final class Scenario {
     public static final PartitionId P0 = Layout.PARTITIONS.get(0);
     public static final PartitionId P1 = Layout.PARTITIONS.get(1);
@@ -36,12 +32,12 @@ public final class Scenario {
         this.world = world;
     }
 
-    /** Makes a cluster of three nodes, in which every partition, group and the coordinator has a disk of its own. */
+    /** Creates a cluster of three nodes, in which every partition, group and the coordinator has a disk of its own. */
     public static Scenario of(long seed) {
         return of(seed, Layout.manyDisks(3), Protocol.CORRECT);
     }
 
-    /** Makes a cluster of one node, on which every shard stays whatever happens, so that what was sent to it still arrives. */
+    /** Creates a cluster of one node. Shards never move, so delayed messages still reach their leader. */
     public static Scenario onOneNode(long seed) {
         return of(seed, Layout.manyDisks(1), Protocol.CORRECT);
     }
@@ -60,7 +56,7 @@ public final class Scenario {
                 && world.coordinatorInOffice() != null;
     }
 
-    /** Makes a client that does what it is told to. */
+    /** Creates a client that the test drives. */
     public Actor client(String transactionalId) {
         return new Actor("actor" + clients++, this, world, transactionalId);
     }
@@ -103,22 +99,22 @@ public final class Scenario {
         return world.network().hold(mail -> mail.subject() == subject && !mail.isReply() && mail.shard() == shard);
     }
 
-    /** Stops all answers to requests about something. */
+    /** Holds all responses to requests of a type. */
     public Network.Held holdReplies(Subject subject) {
         return world.network().hold(mail -> mail.subject() == subject && mail.isReply());
     }
 
-    /** Lets time pass until so many messages were stopped. */
+    /** Runs until the given number of messages is held. */
     public void runUntilHeld(Network.Held held, int count) {
         runUntil(() -> held.count() >= count);
     }
 
-    /** Delivers what was stopped, each so many times; stops no more. */
+    /** Delivers each held message the given number of times, and stops holding. */
     public void deliver(Network.Held held, int times) {
         world.network().deliver(held, times);
     }
 
-    /** Loses what was stopped, unless it is delivered later; stops no more. */
+    /** Stops holding. Held messages are lost unless they are delivered later. */
     public void lose(Network.Held held) {
         world.network().letThrough(held);
     }
@@ -138,7 +134,7 @@ public final class Scenario {
         runUntil(() -> world.directory().leaderOf(shard).isPresent());
     }
 
-    /** Takes the leader away from a participant, and lets nobody else lead it. */
+    /** Leaves a participant without a leader. */
     public void depose(Participant participant) {
         world.directory().depose(world.layout().shardOf(participant));
     }
@@ -154,12 +150,12 @@ public final class Scenario {
         runUntil(this::isLed);
     }
 
-    /** Kills the node that leads a participant, with all that is not synced; it comes back at once. */
+    /** Crashes and restarts a participant's leader, which may lose unsynced writes. */
     public void crash(Participant participant) {
         crash(world.layout().shardOf(participant));
     }
 
-    /** Kills the node of the coordinator, with all that is not synced; it comes back at once. */
+    /** Crashes and restarts the coordinator's node, which may lose unsynced writes. */
     public void crashCoordinator() {
         crash(Layout.COORDINATOR_SHARD);
     }
@@ -188,7 +184,7 @@ public final class Scenario {
 
     // ---- what is there
 
-    /** Returns what the disk knows of a transactional id. */
+    /** Returns the durable state of a transactional id. */
     public TransactionMetadata known(String transactionalId) {
         return world.durable()
                 .machines()
@@ -233,7 +229,7 @@ public final class Scenario {
         return world.durable().machines().group(GROUP);
     }
 
-    /** Returns what the group has committed of {@link Actor#SOURCE}; empty if nothing. */
+    /** Returns the group's committed offset for {@link Actor#SOURCE}, if any. */
     public OptionalLong committedOffset() {
         OffsetAndMetadata committed = group().committed().get(Actor.SOURCE);
         return committed == null ? OptionalLong.empty() : OptionalLong.of(committed.offset());

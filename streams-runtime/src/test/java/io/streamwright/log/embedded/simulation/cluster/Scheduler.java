@@ -4,11 +4,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Random;
 
-/**
- * Virtual time: runs what is due, one event after the other, and rolls the dice.
- *
- * <p>Owner: one simulation.
- */
+/** Runs events in virtual time, and supplies the seeded randomness. */
 public final class Scheduler {
     /** Far from zero, so that clocks may be set back by days. */
     private static final long EPOCH_MS = 1_700_000_000_000L;

@@ -3,10 +3,8 @@ package io.streamwright.log.embedded.simulation.cluster;
 import java.util.List;
 
 /**
- * Whoever leads a shard: holds its state machines in memory, writes what they decide, and lets nobody see an outcome before all
- * that was decided up to it is durable.
- *
- * <p>Owner: one simulation.
+ * A shard's leader. Holds the state machines in memory and writes their decisions. An outcome is revealed only when all
+ * decisions up to it are durable.
  */
 public final class ShardLeader {
     private final World world;
@@ -66,10 +64,10 @@ public final class ShardLeader {
     }
 
     /**
-     * Writes what was decided, and applied, behind everything else that was.
+     * Appends records that have already been applied.
      *
-     * @param records what; nothing at all to be told when all that came before is durable
-     * @param whenDurable not called if the leader is one no more by then
+     * @param records empty for a barrier that only waits for earlier writes
+     * @param whenDurable not called if leadership is lost first
      */
     void write(List<StoredRecord> records, Runnable whenDurable) {
         log.write(this, records, () -> {
@@ -93,7 +91,7 @@ public final class ShardLeader {
         });
     }
 
-    /** Leads no more: somebody else does, or will. */
+    /** Gives up leadership. */
     void stepDown(String reason) {
         if (active) {
             world.trace(node.name(), () -> "leads shard " + shard() + " no more: " + reason);

@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The disk of a shard, or the replicas of its log: writes become durable one after the other, each whole or not at all; a crash
- * loses those that were not synced, but for some of the first of them. It takes writes of its latest leader only.
- *
- * <p>Owner: one simulation.
+ * The disk of a shard, or the replicas of its log: writes become durable one after the other, each whole or not at all;
+ * a crash loses those that were not synced, but for some of the first of them. It takes writes of its latest leader
+ * only.
  */
 final class ShardLog {
     private final int shard;
@@ -32,12 +31,12 @@ final class ShardLog {
         return shard;
     }
 
-    /** Makes every write take so many times longer. */
+    /** Multiplies the duration of every write. */
     void slowDown(int factor) {
         slowness = factor;
     }
 
-    /** Returns when all that is being written will be durable. */
+    /** Returns the time at which all pending writes will be durable. */
     long busyUntilMs() {
         return busyUntilMs;
     }
@@ -50,10 +49,10 @@ final class ShardLog {
     // ---- writing
 
     /**
-     * Writes behind everything that was written before.
+     * Appends after all earlier writes.
      *
-     * @param records what; nothing at all makes it a barrier
-     * @param whenDurable called unless the write is lost or the leader is not the leader any more
+     * @param records empty for a barrier
+     * @param whenDurable called unless the write or the leadership is lost
      */
     void write(ShardLeader leader, List<StoredRecord> records, Runnable whenDurable) {
         Write write = new Write(leader, records, whenDurable);
@@ -98,7 +97,7 @@ write.leader.stepDown("the log has a newer leader");
 
     // ---- crashes and fail-overs
 
-    /** Decides what becomes of the writes of a leader that is gone: the first few may have reached the disk, and half of one. */
+    /** Resolves a lost leader's unsynced writes: a random prefix survives, and the next write is torn. */
     void lose(ShardLeader leader) {
         List<Write> pending =
                 unsynced.stream().filter(write -> write.leader == leader).toList();
@@ -138,7 +137,7 @@ world.trace("shard" + shard, () -> "of " + pending.size() + " unsynced writes " 
             if (records.isPresent()) {
                 records.get().forEach(recovery::read);
             } else {
-                frames.remove(frame); // cut off: whoever wrote it never heard that it was durable
+                frames.remove(frame); // a torn write, which was never acknowledged
             }
         }
         return recovery.machines(world.time().random());

@@ -19,10 +19,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the state machines of a shard from what is stored: of coordinator and groups the latest record of each key, in any order;
- * of a partition the snapshot and the batches behind it.
- *
- * <p>Owner: one simulation.
+ * Recovers a shard's state machines: coordinator and groups from the latest record per key, in any order; partitions
+ * from a snapshot and the batches after it.
  */
 final class ShardRecovery {
     private final Map<String, StoredRecord> tables = new LinkedHashMap<>();

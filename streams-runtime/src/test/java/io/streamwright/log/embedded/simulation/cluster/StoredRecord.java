@@ -9,7 +9,7 @@ import io.streamwright.log.embedded.protocol.PartitionId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A record of one of a shard's state machines. Immutable. */
+/** A record of one of a shard's state machines. */
 public sealed interface StoredRecord {
 
     /** Calls the method for the kind that this is. */
@@ -43,7 +43,7 @@ public sealed interface StoredRecord {
         }
     }
 
-    /** The whole state of a partition, from which recovery goes on. */
+    /** A partition's whole state, from which recovery starts. */
     record SnapshotOf(PartitionId partition, PartitionSnapshot snapshot) implements StoredRecord {
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
@@ -51,11 +51,7 @@ public sealed interface StoredRecord {
         }
     }
 
-    /**
-     * One method for each kind.
-     *
-     * @param <R> what they return
-     */
+    /** A visitor with one method per subtype. */
     interface Cases<R extends @Nullable Object> {
         R ofCoordinator(OfCoordinator stored);
 

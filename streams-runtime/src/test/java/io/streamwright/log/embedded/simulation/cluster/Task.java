@@ -7,9 +7,9 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A program whose outcome is known beforehand: it reads the numbers 0, 1, 2 and so on, and copies each to certain partitions. Immutable.
+ * A task with predictable output: it reads the numbers 0, 1, 2 and so on, and copies each to certain partitions.
  *
- * @param number which
+ * @param number the task's index
  * @param hasMembers whether its clients join the group and their offsets are fenced by its generation (KIP-447)
  */
 public record Task(int number, boolean hasMembers) {
@@ -38,7 +38,7 @@ public record Task(int number, boolean hasMembers) {
         return targets;
     }
 
-    /** Returns what an input is copied as. */
+    /** Returns the output value for an input. */
     public long valueOf(long input) {
         return number * VALUES_PER_TASK + input;
     }

@@ -6,11 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * What happened, line by line; keeps the last lines only.
- *
- * <p>Owner: one simulation.
- */
+/** A log of events that keeps only its last lines. */
 public final class Trace {
     private final int linesKept;
     private final Deque<String> lines = new ArrayDeque<>();
@@ -42,7 +38,7 @@ public final class Trace {
         return lines.stream().map(ReadableLine::of).toList();
     }
 
-    /** Returns the last lines, and behind them what went wrong. */
+    /** Returns the last lines, followed by the failure. */
     public List<String> lines(Throwable failure) {
         List<String> all = new ArrayList<>(lines());
         all.add(ReadableLine.of(failure.toString()));

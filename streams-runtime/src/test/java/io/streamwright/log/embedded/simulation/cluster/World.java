@@ -9,11 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The whole of a run: nodes and their disks, the network, the clients, what goes wrong, and those who watch.
- *
- * <p>Owner: one simulation.
- */
+/** The parts of a run: nodes, disks, network, clients, fault injection and checkers. */
 public final class World {
     private static final int TASKS = 2;
     /** Processes that may run the same task, and sometimes do at once. */
@@ -34,7 +30,7 @@ public final class World {
     private boolean calm;
     private long calmSinceMs;
 
-    /** Makes a world in which nothing has happened. */
+    /** Creates a world in which nothing has happened. */
     World(Scheduler time, Trace trace, Layout layout, FaultRates rates, Protocol protocol, Checks checks) {
         this.time = time;
         this.trace = trace;
@@ -53,7 +49,7 @@ public final class World {
     }
 
     /**
-     * Makes a world whose shape and weather are drawn from a seed, and lets it begin.
+     * Creates a world whose shape and weather are drawn from a seed, and lets it begin.
      *
      * @param linesKept how many lines of trace to keep
      */
@@ -65,7 +61,7 @@ public final class World {
         return world;
     }
 
-    /** Makes a world in which nothing goes wrong by itself and there is no client yet. */
+    /** Creates a world in which nothing goes wrong by itself and there is no client yet. */
     static World quiet(long seed, Layout layout, Protocol protocol, Checks checks, int linesKept) {
         Scheduler time = new Scheduler(seed);
         World world = new World(time, new Trace(linesKept), layout, FaultRates.NONE, protocol, checks);
@@ -122,7 +118,7 @@ public final class World {
         return logs.get(shard);
     }
 
-    /** Returns all that is durable. */
+    /** Returns the durable state. */
     public Disk durable() {
         return durable;
     }
@@ -166,7 +162,7 @@ public final class World {
         checks.stepDone();
     }
 
-    /** Lets things happen for so long. */
+    /** Runs for the given simulated time. */
     public void run(long forMs) {
         long endMs = time.nowMs() + forMs;
         while (time.nowMs() < endMs) {
@@ -174,14 +170,14 @@ public final class World {
         }
     }
 
-    /** Checks what must hold when everything has come to rest. */
+    /** Checks the invariants of an idle cluster. */
     public void checkAtRest() {
         checks.atRest();
     }
 
     // ---- calm
 
-    /** Repairs everything; nothing goes wrong from now on. One client of each task goes on. */
+    /** Heals all faults and injects no more. One client of each task keeps running. */
     public void calmDown() {
         trace("world", () -> "faults stop");
         nemesis.stop();
@@ -216,13 +212,13 @@ public final class World {
         return calm ? Math.max(0, time.nowMs() - calmSinceMs) : 0;
     }
 
-    /** Lets every client that is up finish what it is at; it begins nothing else. */
+    /** Lets running clients finish their transactions without beginning new ones. */
     public void retireClients() {
         trace("world", () -> "clients begin no further transaction");
         clients.forEach(TaskClient::retire);
     }
 
-    /** Returns whether all clients are idle, and all that was decided is durable and delivered. */
+    /** Returns whether all clients are idle, and every decision is durable and delivered. */
     public boolean isAtRest() {
         return clients.stream().allMatch(client -> !client.isUp() || client.isIdle())
                 && logs.stream().allMatch(ShardLog::isIdle)

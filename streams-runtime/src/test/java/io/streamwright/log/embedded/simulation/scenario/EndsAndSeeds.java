@@ -9,11 +9,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.ArgumentsProvider;
 import org.junit.jupiter.params.support.ParameterDeclarations;
 
-/**
- * Commit and abort, each with some delays on the way.
- *
- * <p>Immutable: holds nothing.
- */
+/** Commit and abort, each with some delays on the way. */
 final class EndsAndSeeds implements ArgumentsProvider {
     private static final int SEEDS = 5;
 

@@ -120,10 +120,10 @@ class EpochFaultsTest {
         assertThat(scenario.read(P0)).containsExactly(10L, 11L);
     }
 
-    /** KIP-360: the answer that gave the next identity is lost, and its coordinator too. */
+    /** KIP-360: the response that gave the next identity is lost, and its coordinator too. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void answerToOpenAgainIsLost_andTheNextCoordinatorDoesNotTakeItsOwnerForAnother(long seed) {
+    void responseToOpenAgainIsLost_andTheNextCoordinatorDoesNotTakeItsOwnerForAnother(long seed) {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor client = scenario.client("id").open().writes(P0, 10).commits();

@@ -32,7 +32,7 @@ class FailOverFaultsTest {
         return scenario.partition(partition).openTransactions().isEmpty();
     }
 
-    /** What must be so in the end, whatever happened: 10 is in P0 and 20 in P1, and the client goes on. */
+    /** Asserts the final state: P0 has 10, P1 has 20, and the client can continue. */
     private static void assertEnded(Scenario scenario, TransactionEnd end, Actor client) {
         scenario.comesToRest();
         assertThat(scenario.partition(P0).endOffset())
@@ -132,7 +132,7 @@ class FailOverFaultsTest {
     /** KAFKA-18957. */
     @ParameterizedTest
     @ArgumentsSource(EndsAndSeeds.class)
-    void endIsAnsweredAndTheCoordinatorDies_andMarkersAreDelivered(TransactionEnd end, long seed) {
+    void endIsAcknowledgedAndTheCoordinatorDies_andMarkersAreDelivered(TransactionEnd end, long seed) {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor client = scenario.client("id").open().writes(P0, 10).writes(P1, 20);
@@ -151,7 +151,7 @@ class FailOverFaultsTest {
     /** KAFKA-9274: whether it was committed is not known to the client. */
     @ParameterizedTest
     @ArgumentsSource(EndsAndSeeds.class)
-    void answerToTheEndIsLost_andTheNextCoordinatorGivesItAgain(TransactionEnd end, long seed) {
+    void responseToTheEndIsLost_andTheNextCoordinatorGivesItAgain(TransactionEnd end, long seed) {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor client = scenario.client("id").open().writes(P0, 10).writes(P1, 20);

@@ -19,12 +19,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The coordinator has answered that a participant is listed. Before the answer arrives the transaction is aborted by its timeout, its
- * end is recorded by the participant and, as the clocks jump, forgotten there again: nothing in the participant speaks against the
- * data any more.
+ * The coordinator adds a participant. Before its response arrives, the transaction times out, and the participant
+ * records the abort and expires it after a clock jump. The participant then has no state by which to refuse the data.
  *
- * <p>Who asked waits for the answer only for a short while. Which seeds let a participant forget in that time is seen from those with
- * which it goes wrong if the rule against it is broken.
+ * <p>A request times out quickly, so only some seeds expire the state in time. They are found by running with the rule
+ * broken.
  */
 class LateListingTest {
     private static final long SEEDS = 500;

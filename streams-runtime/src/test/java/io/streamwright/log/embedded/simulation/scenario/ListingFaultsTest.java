@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Faults that were met elsewhere with batches that come too late, or out of order, while their partition is being listed. */
 class ListingFaultsTest {
 
-    /** KAFKA-12671: the partition holds nothing of the transaction, and a batch comes behind its end. */
+    /** KAFKA-12671: the partition holds nothing of the transaction, and a batch arrives after its end. */
     @ParameterizedTest
     @ArgumentsSource(EndsAndSeeds.class)
     void firstBatchArrives_behindTheEnd_andOpensNothing(TransactionEnd end, long seed) {
@@ -39,7 +39,7 @@ class ListingFaultsTest {
         assertThat(scenario.read(P0)).containsExactly(11L);
     }
 
-    /** KAFKA-12671: the end is recorded in the partition, and the batch comes behind the marker. */
+    /** KAFKA-12671: the end is recorded in the partition, and the batch arrives after the marker. */
     @ParameterizedTest
     @ArgumentsSource(EndsAndSeeds.class)
     void furtherBatchArrives_behindTheMarker_andOpensNothing(TransactionEnd end, long seed) {
@@ -94,10 +94,10 @@ class ListingFaultsTest {
         assertThat(scenario.partition(P0).endOffset()).isEqualTo(endOffset);
     }
 
-    /** KAFKA-12671: the marker comes between the question whether the partition is listed and the append. */
+    /** KAFKA-12671: the marker arrives between the partition's verification and the append. */
     @ParameterizedTest
     @ArgumentsSource(EndsAndSeeds.class)
-    void markerArrives_beforeTheAnswerThatThePartitionIsListed_andTheBatchIsRefused(TransactionEnd end, long seed) {
+    void markerArrives_beforeTheResponseThatThePartitionIsListed_andTheBatchIsRefused(TransactionEnd end, long seed) {
         // given
         Scenario scenario = Scenario.onOneNode(seed);
         Actor client = scenario.client("id").open();
@@ -145,7 +145,9 @@ class ListingFaultsTest {
                 .isEqualTo(end == TransactionEnd.COMMIT ? List.of(10L, 11L, 12L) : List.of(11L, 12L));
     }
 
-    /** KAFKA-14904: the answer that the partition is listed is lost for the first batch, and arrives for the second. */
+    /**
+     * KAFKA-14904: the response that the partition is listed is lost for the first batch, and arrives for the second.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void secondBatchIsListedFirst_andWaitsForTheFirst(long seed) {
@@ -192,10 +194,10 @@ class ListingFaultsTest {
         assertThat(scenario.read(P0)).containsExactly(10L, 11L);
     }
 
-    /** KAFKA-14920: batches whose answers were lost are repeated to a partition that has been restored since. */
+    /** KAFKA-14920: batches whose responses were lost are repeated to a partition that has been restored since. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void batchesAreRepeated_afterTheirAnswersWereLost_andStoredOnce(long seed) {
+    void batchesAreRepeated_afterTheirResponsesWereLost_andStoredOnce(long seed) {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor client = scenario.client("id").open();

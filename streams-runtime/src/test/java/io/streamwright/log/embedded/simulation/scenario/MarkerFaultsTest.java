@@ -33,7 +33,7 @@ class MarkerFaultsTest {
     /** KAFKA-19999, second case. */
     @ParameterizedTest(name = "{0}, {1} times, partition restarted: {2}")
     @MethodSource("repetitions")
-    void markerIsRepeated_afterItsAnswerWasLost_andChangesNothing(TransactionEnd end, int times, boolean restarted) {
+    void markerIsRepeated_afterItsResponseWasLost_andChangesNothing(TransactionEnd end, int times, boolean restarted) {
         // given
         Scenario scenario = Scenario.onOneNode(1);
         Actor client = scenario.client("id").open().writes(P0, 10);
@@ -154,10 +154,10 @@ class MarkerFaultsTest {
         assertThat(scenario.read(P0)).containsExactly(10L, 11L);
     }
 
-    /** KAFKA-17877: one of two markers is answered at once, the other not. */
+    /** KAFKA-17877: one of two markers is acknowledged at once, the other not. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void answerComesTwice_andCountsForNobodyElse(long seed) {
+    void responseComesTwice_andCountsForNobodyElse(long seed) {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor committing = scenario.client("a").open().writes(P0, 10).writes(P1, 20);

@@ -40,7 +40,7 @@ class OffsetFaultsTest {
     /** KAFKA-17507. */
     @ParameterizedTest
     @ArgumentsSource(EndsAndSeeds.class)
-    void groupAnswersTheMarkerAndCrashes_andItsOffsetsAreThere(TransactionEnd end, long seed) {
+    void groupAcknowledgesTheMarkerAndCrashes_andItsOffsetsAreThere(TransactionEnd end, long seed) {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor client = scenario.client("id").open().addsOffset(4).commits().addsOffset(5);
@@ -94,10 +94,10 @@ class OffsetFaultsTest {
         assertThat(fetch(scenario)).isEqualTo(NOTHING);
     }
 
-    /** KAFKA-15784: what the client is told, and that the next member goes on. */
+    /** KAFKA-15784: the client's error, and the next member's progress. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void formerMemberAddsItsOffset_andIsToldToStartAnew(long seed) {
+    void formerMemberAddsItsOffset_andIsToldToStartOver(long seed) {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor old = scenario.client("old").open().joins();
@@ -209,7 +209,7 @@ class OffsetFaultsTest {
         assertThat(fetch(scenario)).isNotEqualTo(UNSTABLE);
     }
 
-    /** KAFKA-5247, within a transaction: a copy of an earlier offset arrives behind a later one. */
+    /** KAFKA-5247, within a transaction: a copy of an earlier offset arrives after a later one. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void offsetIsRepeated_behindALaterOne_andDoesNotReplaceIt(long seed) {

@@ -88,7 +88,7 @@ class PartitionFaultsTest {
         assertThat(scenario.read(P0)).isEqualTo(end == TransactionEnd.COMMIT ? List.of(10L, 11L) : List.of(11L));
     }
 
-    /** KAFKA-8351, KAFKA-13727: what is open, and what has been aborted, is known from the snapshots that expiry makes it write. */
+    /** KAFKA-8351, KAFKA-13727: the snapshots written at expiry preserve open and aborted transactions. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void abortedTransaction_staysAborted_afterRestartsFromSnapshotsInItsMiddleAndBehindIt(long seed) {

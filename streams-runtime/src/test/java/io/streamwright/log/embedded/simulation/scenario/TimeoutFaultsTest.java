@@ -28,7 +28,7 @@ class TimeoutFaultsTest {
     private static final int TIMEOUT_MS = 5_000;
     private static final int A_DAY_MS = 86_400_000;
 
-    /** What befalls a client in the middle of its transaction. */
+    /** A fault in the middle of a client's transaction. */
     private interface Situation extends BiConsumer<Scenario, Actor> {}
 
     private static Named<Situation> situation(String name, Situation situation) {
@@ -67,7 +67,7 @@ class TimeoutFaultsTest {
     /** KAFKA-20785. */
     @ParameterizedTest
     @MethodSource("abortsByTimeout")
-    void commitComes_afterTheTimeoutAbort_andTheClientAbortsAndGoesOn(Situation aborted) {
+    void commitComes_afterTheTimeoutAbort_andTheClientAbortsAndContinues(Situation aborted) {
         // given
         Scenario scenario = Scenario.of(1);
         Actor client = scenario.client("id").open().writes(P0, 10).writes(P1, 20);
@@ -94,10 +94,10 @@ class TimeoutFaultsTest {
         return IntStream.range(0, 60).map(i -> TIMEOUT_MS - 200 + 12 * i);
     }
 
-    /** KAFKA-20785: whichever comes first, the client is told what readers see. */
+    /** KAFKA-20785: in either order, the client's result agrees with the readers' view. */
     @ParameterizedTest
     @MethodSource("momentsAroundTheTimeout")
-    void commitRacesWithTheTimeout_andItsAnswerIsTrue(int afterMs) {
+    void commitRacesWithTheTimeout_andItsResponseIsTrue(int afterMs) {
         // given
         Scenario scenario = Scenario.of(afterMs);
         Actor client = scenario.client("id").open().writes(P0, 10).writes(P1, 20);
@@ -118,7 +118,7 @@ class TimeoutFaultsTest {
     /** KAFKA-6119, KAFKA-19690. */
     @ParameterizedTest
     @MethodSource("abortsByTimeout")
-    void stalledClientGoesOn_afterTheTimeoutAbort_andAddsNothing(Situation aborted) {
+    void stalledClientContinues_afterTheTimeoutAbort_andAddsNothing(Situation aborted) {
         // given
         Scenario scenario = Scenario.of(2);
         Actor client = scenario.client("id").open().writes(P0, 10).writes(P1, 20);
@@ -138,10 +138,10 @@ class TimeoutFaultsTest {
         assertThat(scenario.read(P0)).containsExactly(12L);
     }
 
-    /** KAFKA-19690: who was fenced is told so, and not that its transaction is in the wrong state. */
+    /** KAFKA-19690: a fenced producer gets a fencing error, not an invalid-state error. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void stalledClientGoesOn_afterATakeover_andIsToldThatItIsFenced(long seed) {
+    void stalledClientContinues_afterATakeover_andIsToldThatItIsFenced(long seed) {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor stalled = scenario.client("id").open().writes(P0, 10);
@@ -210,7 +210,7 @@ class TimeoutFaultsTest {
     /** KAFKA-19250; librdkafka's issues 3297 and 4849. */
     @ParameterizedTest(name = "after {0}")
     @MethodSource("situationsBeforeAnAbort")
-    void abort_isNeverAnsweredWithAbort(Situation situation, Class<? extends EndOutcome> expected) {
+    void abort_neverFailsAsAbortable(Situation situation, Class<? extends EndOutcome> expected) {
         // given
         Scenario scenario = Scenario.of(3);
         Actor client = scenario.client("id").open().writes(P0, 10).writes(P1, 20);

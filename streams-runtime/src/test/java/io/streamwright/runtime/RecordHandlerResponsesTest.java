@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever the handlers of records answer, and whenever: a clear message, no hang, and nothing lost or twice. */
-class RecordHandlerAnswersTest {
+/** An invalid or slow response from a record handler is reported, without a hang, loss or duplicate. */
+class RecordHandlerResponsesTest {
     private static final int TOO_LARGE = 2 << 20;
 
     @TempDir
@@ -62,7 +62,7 @@ class RecordHandlerAnswersTest {
         harness.close();
     }
 
-    /** What is wrong with the record "bad", and so who is asked about it. */
+    /** The way in which the record "bad" fails, which selects the handler. */
     private enum Fault {
         UNREADABLE("deserialization.exception.handler"),
         UNPROCESSABLE("processing.exception.handler"),
@@ -76,22 +76,22 @@ class RecordHandlerAnswersTest {
         }
     }
 
-    static Stream<Arguments> wrongAnswers() {
+    static Stream<Arguments> invalidResponses() {
         return Stream.of(Fault.values())
                 .flatMap(fault -> Stream.of(
-                        Arguments.of(fault, "returned null", new Answering(() -> false)),
-                        Arguments.of(fault, "not made yet", new Answering(() -> {
+                        Arguments.of(fault, "returned null", new ScriptedHandler(() -> false)),
+                        Arguments.of(fault, "not made yet", new ScriptedHandler(() -> {
                             throw new UnsupportedOperationException("not made yet");
                         })),
-                        Arguments.of(fault, "too deep", new Answering(() -> {
+                        Arguments.of(fault, "too deep", new ScriptedHandler(() -> {
                             throw new StackOverflowError("too deep");
                         }))));
     }
 
     @ParameterizedTest(name = "{0}, {1}")
-    @MethodSource("wrongAnswers")
-    void handlerWithoutAnAnswer_failsItsTaskAndIsNamed_andNothingIsLost(
-            Fault fault, String complaint, Answering handler) throws InterruptedException {
+    @MethodSource("invalidResponses")
+    void handlerWithoutAResponse_failsItsTaskAndIsNamed_andNothingIsLost(
+            Fault fault, String complaint, ScriptedHandler handler) throws InterruptedException {
         // given
         harness.write("in", "a", "1", "b", "bad", "c", "3");
         harness.write("other", "x", "1");
@@ -106,12 +106,12 @@ class RecordHandlerAnswersTest {
                 .hasMessageContaining("task 0_0")
                 .hasMessageContaining("topic=in partition=0 offset=1")
                 .hasMessageContaining(fault.setting)
-                .hasMessageContaining(Answering.class.getName())
+                .hasMessageContaining(ScriptedHandler.class.getName())
                 .hasMessageContaining(complaint);
         assertThat(harness.read("out")).isEmpty();
         assertThat(other.committed()).isEqualTo(other.begins());
-        // and with a handler that goes on, so does the task
-        try (StreamsApp mended = application(fault, new Answering(() -> true))) {
+        // and with a handler that resumes, the task continues
+        try (StreamsApp mended = application(fault, new ScriptedHandler(() -> true))) {
             mended.start();
             assertThat(mended.awaitCaughtUp(AppHarness.LONG)).isTrue();
         }
@@ -126,7 +126,7 @@ class RecordHandlerAnswersTest {
         Duration timeout = Duration.ofMillis(200);
         CountDownLatch never = new CountDownLatch(1);
         CountDownLatch asked = new CountDownLatch(1);
-        Answering handler = new Answering(() -> {
+        ScriptedHandler handler = new ScriptedHandler(() -> {
             if (asked.getCount() > 0) {
                 asked.countDown();
                 awaitQuietly(never, timeout.multipliedBy(2));
@@ -143,7 +143,7 @@ class RecordHandlerAnswersTest {
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
             aborts = app.progress().aborts();
         }
-        // then it was taken back in time and done again
+        // then it was aborted in time and retried
         assertThat(asked.getCount()).isZero();
         assertThat(aborts).isPositive();
         assertThat(failures).isEmpty();
@@ -159,10 +159,10 @@ class RecordHandlerAnswersTest {
         }
     }
 
-    private StreamsApp application(Fault fault, Answering handler, String... more) {
+    private StreamsApp application(Fault fault, ScriptedHandler handler, String... more) {
         Properties settings = harness.settings(more);
         settings.put(fault.setting, handler);
-        StreamsApp app = new StreamsApp(program(fault), settings, log);
+        StreamsApp app = new StreamsApp(topology(fault), settings, log);
         app.setUncaughtExceptionHandler(failure -> {
             failures.add(failure);
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
@@ -170,7 +170,7 @@ class RecordHandlerAnswersTest {
         return app;
     }
 
-    private static Topology program(Fault fault) {
+    private static Topology topology(Fault fault) {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream("in", Consumed.with(Serdes.String(), fault == Fault.UNREADABLE ? picky() : Serdes.String()))
                 .mapValues(value -> {
@@ -200,11 +200,11 @@ class RecordHandlerAnswersTest {
     }
 
     /**
-     * All three handlers, which go on without the record, or do what a test wants.
+     * Implements all three record handlers.
      *
-     * @param resumes whether to go on; answers null if not
+     * @param resumes whether to resume; otherwise the handler returns null
      */
-    private record Answering(Supplier<Boolean> resumes)
+    private record ScriptedHandler(Supplier<Boolean> resumes)
             implements DeserializationExceptionHandler, ProcessingExceptionHandler, ProductionExceptionHandler {
         @Override
         public DeserializationExceptionHandler.Response handleError(

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A processor can say, by the exception it throws, what is wrong with its transaction (KIP-1050). */
-class ProgramRaisedErrorTest {
+/** A processor chooses the error category by the exception that it throws (KIP-1050). */
+class UserCodeErrorTest {
     @TempDir
     Path directory;
 
@@ -58,7 +58,7 @@ class ProgramRaisedErrorTest {
 
     @ParameterizedTest
     @MethodSource("healing")
-    void errorThatHeals_isAnsweredByItsCategory_andEachRecordCountsOnce(RuntimeException error)
+    void errorThatHeals_isHandledByItsCategory_andEachRecordCountsOnce(RuntimeException error)
             throws InterruptedException {
         harness.write("in", "a", "1", "b", "2", "c", "3");
         Fault reopened =
@@ -70,8 +70,8 @@ class ProgramRaisedErrorTest {
         }
 
         assertThat(harness.read("out")).containsExactly("a=1@0", "b=2@1", "c=3@2");
-        boolean opensAnew = error instanceof ApplicationRecoverableTransactionException;
-        assertThat(reopened.fired()).isEqualTo(opensAnew ? 3 : 1);
+        boolean reopens = error instanceof ApplicationRecoverableTransactionException;
+        assertThat(reopened.fired()).isEqualTo(reopens ? 3 : 1);
     }
 
     @Test
@@ -89,7 +89,7 @@ class ProgramRaisedErrorTest {
     }
 
     @Test
-    void typeOfTheProgramsOwn_isAnsweredByTheCategoryItWasGiven() throws InterruptedException {
+    void customType_isHandledByTheCategoryItWasGiven() throws InterruptedException {
         harness.write("in", "a", "1", "b", "2");
         Properties settings = harness.settings();
         settings.put(

@@ -14,13 +14,13 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Counts the records of each key, and says with each count which instance made it. Each task has a partition of the output topic of its
- * own, of the same number as that of its input. Immutable.
+ * Counts the records of each key, and says with each count which instance made it. Each task has a partition of the
+ * output topic of its own, of the same number as that of its input.
  *
  * @param address of the log
  * @param id of the application
  */
-record CountingProgram(String address, String id) {
+record CountingApplication(String address, String id) {
 
     String input() {
         return id + "-in";
@@ -30,7 +30,7 @@ record CountingProgram(String address, String id) {
         return id + "-out";
     }
 
-    /** Returns the program as one instance runs it. */
+    /** Returns the topology of one instance. */
     Topology topology(String instance) {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(input(), Consumed.with(Serdes.String(), Serdes.String()))
@@ -44,7 +44,7 @@ record CountingProgram(String address, String id) {
         return builder.build();
     }
 
-    /** Returns what an instance needs; all else is as it is by default. */
+    /** Returns the required settings; the rest keep their defaults. */
     Properties settings(String instance, Path directory) {
         Properties settings = new Properties();
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, id);

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs that do what a well-behaved one would not: nothing is lost, doubled or left hanging for it. */
-class HostileProgramTest {
+/** Misbehaving user code causes no loss, duplicate or hang. */
+class HostileUserCodeTest {
     @TempDir
     Path directory;
 
@@ -70,7 +70,7 @@ class HostileProgramTest {
     }
 
     @Test
-    void errorOfTheProgram_isAFailureOfItsTaskLikeAnyOther() {
+    void errorOfUserCode_isAFailureOfItsTaskLikeAnyOther() {
         harness.write("in", "a", "1");
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("in")
@@ -155,7 +155,7 @@ class HostileProgramTest {
     }
 
     @Test
-    void processorThatWritesItsStoreInClose_changesNothingOfWhatIsTakenBack() throws InterruptedException {
+    void processorThatWritesItsStoreInClose_changesNothingOfWhatIsRolledBack() throws InterruptedException {
         harness.write("in", "a", "1", "b", "1");
         AtomicInteger failures = new AtomicInteger();
         StreamsApp app =
@@ -206,19 +206,19 @@ class HostileProgramTest {
 
     @Test
     void hundredsOfPauses_whileOneRecordTakesLong_areAllObeyed() throws InterruptedException {
-        CountDownLatch atWork = new CountDownLatch(1);
+        CountDownLatch running = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("in")
                 .peek((key, value) -> {
-                    atWork.countDown();
+                    running.countDown();
                     awaitQuietly(goOn);
                 })
                 .to("out");
         harness.write("in", "a", "1");
         try (StreamsApp app = new StreamsApp(builder.build(), harness.settings())) {
             app.start();
-            assertThat(atWork.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(running.await(30, TimeUnit.SECONDS)).isTrue();
             for (int round = 0; round < 500; round++) {
                 app.pause();
                 app.resume();
