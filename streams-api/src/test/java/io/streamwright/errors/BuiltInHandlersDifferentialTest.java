@@ -1,6 +1,5 @@
 package io.streamwright.errors;
 
-import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,6 +26,7 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -216,8 +216,9 @@ final class BuiltInHandlersDifferentialTest {
     private static String describe(ProducerRecord<byte[], byte[]> deadLetter) {
         List<String> headers = new ArrayList<>();
         deadLetter.headers().forEach(header -> headers.add(header.key() + "=" + describe(header.value())));
-        return deadLetter.topic() + " partition=" + deadLetter.partition() + " timestamp=" + deadLetter.timestamp() + " key="
-                + describe(deadLetter.key()) + " value=" + describe(deadLetter.value()) + " headers=" + headers;
+        return deadLetter.topic() + " partition=" + deadLetter.partition() + " timestamp=" + deadLetter.timestamp()
+                + " key=" + describe(deadLetter.key()) + " value=" + describe(deadLetter.value()) + " headers="
+                + headers;
     }
 
     private static String describe(byte @Nullable [] bytes) {

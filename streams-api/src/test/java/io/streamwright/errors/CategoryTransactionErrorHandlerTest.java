@@ -45,8 +45,7 @@ final class CategoryTransactionErrorHandlerTest {
 
     @ParameterizedTest(name = "{0}, attempt {1}: {2}")
     @MethodSource("defaults")
-    void withoutCustomRules_theDefaultsDecide(
-            ErrorCategory category, int attempt, TransactionErrorResponse expected) {
+    void withoutCustomRules_theDefaultsDecide(ErrorCategory category, int attempt, TransactionErrorResponse expected) {
         assertThat(response(new CategoryTransactionErrorHandler(), category, attempt))
                 .isEqualTo(expected);
         assertThat(response(CategoryTransactionErrorHandler.builder().build(), category, attempt))
@@ -168,8 +167,8 @@ final class CategoryTransactionErrorHandlerTest {
             TransactionErrorResponse response) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> builder.on(category, rule))
-                .withMessageStartingWith(
-                        response.action() + " is no answer to an error of the category " + category + ". Legal answers: ")
+                .withMessageStartingWith(response.action() + " is no answer to an error of the category " + category
+                        + ". Legal answers: ")
                 .withMessageContaining("REINITIALIZE, SHUTDOWN_CLIENT, SHUTDOWN_APPLICATION]");
     }
 

@@ -96,14 +96,18 @@ final class HandlerVocabularyTest {
     /** The factory methods of the three kinds of response that take dead letters, and how these are read. */
     static Stream<Function<List<ProducerRecord<byte[], byte[]>>, List<ProducerRecord<byte[], byte[]>>>> factories() {
         return Stream.of(
+                deadLetters -> DeserializationExceptionHandler.Response.fail(deadLetters)
+                        .deadLetterQueueRecords(),
+                deadLetters -> DeserializationExceptionHandler.Response.resume(deadLetters)
+                        .deadLetterQueueRecords(),
                 deadLetters ->
-                        DeserializationExceptionHandler.Response.fail(deadLetters).deadLetterQueueRecords(),
+                        ProcessingExceptionHandler.Response.fail(deadLetters).deadLetterQueueRecords(),
                 deadLetters ->
-                        DeserializationExceptionHandler.Response.resume(deadLetters).deadLetterQueueRecords(),
-                deadLetters -> ProcessingExceptionHandler.Response.fail(deadLetters).deadLetterQueueRecords(),
-                deadLetters -> ProcessingExceptionHandler.Response.resume(deadLetters).deadLetterQueueRecords(),
-                deadLetters -> ProductionExceptionHandler.Response.fail(deadLetters).deadLetterQueueRecords(),
-                deadLetters -> ProductionExceptionHandler.Response.resume(deadLetters).deadLetterQueueRecords());
+                        ProcessingExceptionHandler.Response.resume(deadLetters).deadLetterQueueRecords(),
+                deadLetters ->
+                        ProductionExceptionHandler.Response.fail(deadLetters).deadLetterQueueRecords(),
+                deadLetters ->
+                        ProductionExceptionHandler.Response.resume(deadLetters).deadLetterQueueRecords());
     }
 
     @ParameterizedTest

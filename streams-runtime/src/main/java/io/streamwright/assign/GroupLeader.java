@@ -27,7 +27,9 @@ public final class GroupLeader {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLeader.class);
 
     private static final String REFUSAL =
-            "the other instances run a different topology, whose sub-topologies read other topics or keep " + "other stores. Compare Topology.describe() of both; to change that, stop all instances before the" + " first one starts with the new topology, or give it another application.id";
+            "the other instances run a different topology, whose sub-topologies read other topics or keep "
+                    + "other stores. Compare Topology.describe() of both; to change that, stop all instances before the"
+                    + " first one starts with the new topology, or give it another application.id";
     private static final Duration AT_ONCE = Duration.ofMillis(1);
 
     private final TaskPlacement placement;

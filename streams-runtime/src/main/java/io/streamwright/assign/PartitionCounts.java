@@ -40,7 +40,8 @@ final class PartitionCounts {
 
     /** Finds the counts of all repartition topics; each pass settles at least one more, or none can be settled. */
     void resolve() {
-        blueprint.repartitionTopics()
+        blueprint
+                .repartitionTopics()
                 .forEach((name, topic) -> topic.partitions().ifPresent(count -> repartition.put(name, count)));
         for (int pass = 0; pass <= blueprint.repartitionTopics().size(); pass++) {
             // Sub-topologies that feed each other, as in a foreign-key join, are resolved from their other inputs.

@@ -23,7 +23,8 @@ final class SingleMemberRebalances implements GroupMembership {
         Map<String, byte[]> parts = participant.lead(Map.of(memberId(), participant.introduce()));
         byte[] part = parts.get(memberId());
         if (part == null) {
-            throw new IllegalStateException("group " + groupId() + ": the leader returned no assignment for the only member");
+            throw new IllegalStateException(
+                    "group " + groupId() + ": the leader returned no assignment for the only member");
         }
         participant.assigned(generation(), part);
     }

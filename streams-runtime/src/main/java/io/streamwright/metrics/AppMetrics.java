@@ -144,8 +144,8 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
 
     private static Map<String, String> tagsOf(String scope, String entity, String... more) {
         if (more.length % 2 != 0) {
-            throw new IllegalArgumentException("tags must be key-value pairs, but " + more.length + " were given: "
-                    + String.join(", ", more));
+            throw new IllegalArgumentException(
+                    "tags must be key-value pairs, but " + more.length + " were given: " + String.join(", ", more));
         }
         Map<String, String> tags = new LinkedHashMap<>();
         tags.put("thread-id", Thread.currentThread().getName());

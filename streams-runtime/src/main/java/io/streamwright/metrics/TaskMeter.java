@@ -57,9 +57,17 @@ public final class TaskMeter {
         gauges.add(
                 metrics.addGauge("open-iterators", TASK_GROUP, "The number of open iterators on the stores", tags, () ->
                         (long) openIterators));
-        gauge("waiting-windows", "The number of windows waiting for stream time", windows -> (long) windows.count(), 0L);
+        gauge(
+                "waiting-windows",
+                "The number of windows waiting for stream time",
+                windows -> (long) windows.count(),
+                0L);
         gauge("waiting-windows-oldest-end", "The earliest end of a waiting window", WaitingWindows::oldestEndMs, -1L);
-        gauge("waiting-windows-stream-time", "The stream time of the task with waiting windows", WaitingWindows::streamTimeMs, -1L);
+        gauge(
+                "waiting-windows-stream-time",
+                "The stream time of the task with waiting windows",
+                WaitingWindows::streamTimeMs,
+                -1L);
         gauge(
                 "waiting-windows-slowest-input",
                 "The input partition that is the farthest behind",

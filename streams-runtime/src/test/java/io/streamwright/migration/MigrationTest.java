@@ -1,6 +1,5 @@
 package io.streamwright.migration;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -33,6 +32,7 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -199,7 +199,8 @@ final class MigrationTest {
         Stream.of(application.inputs, application.tables, application.events)
                 .flatMap(Set::stream)
                 .forEach(name -> log.topics().create(new TopicSpec(topics + name, PARTITIONS, Map.of())));
-        return new MovingApp(log, settings(topics + "app"), topics, application.inputs, application.before, application.after);
+        return new MovingApp(
+                log, settings(topics + "app"), topics, application.inputs, application.before, application.after);
     }
 
     private void writeLeg(MovingApp app, int leg, boolean isHere) {

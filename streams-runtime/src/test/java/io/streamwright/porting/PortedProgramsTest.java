@@ -43,7 +43,8 @@ final class PortedProgramsTest {
                         List.of("complaints", "warehouse", "warehouse-express", "turnover"),
                         random -> switch (random.nextInt(6)) {
                             case 0 ->
-                                Application.record("products", "p" + random.nextInt(4), "name:" + (1 + random.nextInt(9)));
+                                Application.record(
+                                        "products", "p" + random.nextInt(4), "name:" + (1 + random.nextInt(9)));
                             case 1 ->
                                 Application.record(
                                         "customers",
@@ -68,7 +69,8 @@ final class PortedProgramsTest {
                         random -> random.nextInt(8) == 0
                                 ? Application.record(
                                         "purchases", "v" + random.nextInt(4), Integer.toString(random.nextInt(90)))
-                                : Application.record("views", "v" + random.nextInt(4), "TIME page" + random.nextInt(3))),
+                                : Application.record(
+                                        "views", "v" + random.nextInt(4), "TIME page" + random.nextInt(3))),
                 new Application(
                         "BranchAccounts",
                         io.streamwright.porting.before.BranchAccounts::topology,
@@ -78,7 +80,8 @@ final class PortedProgramsTest {
                             case 0 ->
                                 Application.record("branches", "b" + random.nextInt(3), "branch " + random.nextInt(9));
                             case 1 ->
-                                Application.record("accounts", "a" + random.nextInt(6), "b" + random.nextInt(3) + ":Ann");
+                                Application.record(
+                                        "accounts", "a" + random.nextInt(6), "b" + random.nextInt(3) + ":Ann");
                             case 2, 3, 4 ->
                                 Application.record(
                                         "authorizations", "n" + random.nextInt(60), "a" + random.nextInt(6) + ":7");

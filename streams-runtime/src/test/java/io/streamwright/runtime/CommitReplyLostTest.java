@@ -62,8 +62,7 @@ class CommitReplyLostTest {
     @EnumSource(
             value = LogCall.class,
             names = {"OPEN_WRITER", "COMMITTED_OFFSETS", "STABLE_OFFSETS"})
-    void commitThatTookEffect_countsOnce_alsoIfTheCheckWhetherItDidFails(LogCall request)
-            throws InterruptedException {
+    void commitThatTookEffect_countsOnce_alsoIfTheCheckWhetherItDidFails(LogCall request) throws InterruptedException {
         try (StreamsApp app = startCaughtUp()) {
             // given that the task's first requests for the commit's outcome fail too
             Fault lost = log.at(LogCall.COMMIT)

@@ -92,7 +92,8 @@ final class DeadLettersTest {
             assertThat(deadLetter.topic()).isEqualTo("dlq");
             assertThat(text(deadLetter.key())).isEqualTo("k50");
             assertThat(header(deadLetter.headers(), "__streams.errors.topic")).isEqualTo("in");
-            assertThat(header(deadLetter.headers(), "__streams.errors.partition")).isEqualTo("0");
+            assertThat(header(deadLetter.headers(), "__streams.errors.partition"))
+                    .isEqualTo("0");
             assertThat(header(deadLetter.headers(), "__streams.errors.offset")).isEqualTo("50");
             assertThat(header(deadLetter.headers(), "__streamwright.errors.attempt"))
                     .isEqualTo("1");
@@ -170,13 +171,15 @@ final class DeadLettersTest {
             assertThat(text(deadLetter.value())).isEqualTo(values.get(number));
             assertThat(header(deadLetter.headers(), "source")).isEqualTo(String.valueOf(number));
             assertThat(header(deadLetter.headers(), "__streams.errors.topic")).isEqualTo("in");
-            assertThat(header(deadLetter.headers(), "__streams.errors.partition")).isEqualTo("0");
+            assertThat(header(deadLetter.headers(), "__streams.errors.partition"))
+                    .isEqualTo("0");
             assertThat(header(deadLetter.headers(), "__streams.errors.offset")).isEqualTo(String.valueOf(number));
             String exception = header(deadLetter.headers(), "__streams.errors.exception");
             String message = header(deadLetter.headers(), "__streams.errors.message");
             assertThat(exception).endsWith("Exception");
             assertThat(message).isNotEmpty();
-            assertThat(header(deadLetter.headers(), "__streams.errors.stacktrace")).startsWith(exception + ": " + message);
+            assertThat(header(deadLetter.headers(), "__streams.errors.stacktrace"))
+                    .startsWith(exception + ": " + message);
         }
     }
 

@@ -1,14 +1,13 @@
 package io.streamwright.runtime;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.dsl.fixture.CogroupTopologies;
 import io.streamwright.dsl.fixture.GlobalTopologies;
 import io.streamwright.dsl.fixture.KafkaTopologies;
-import io.streamwright.dsl.fixture.Topologies;
 import io.streamwright.dsl.fixture.StreamJoinTopologies;
+import io.streamwright.dsl.fixture.Topologies;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -25,6 +24,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.TopologyTestDriver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -1,12 +1,10 @@
 package io.streamwright.runtime;
 
-import org.junit.jupiter.api.Tag;
-import io.streamwright.processor.StateRestoreListener;
-import org.apache.kafka.common.TopicPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueIterator;
@@ -18,9 +16,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,8 +47,8 @@ class RewindTest {
                     harness.settings("retry.backoff.ms", "0", "producer.transaction.timeout.ms", "120000"));
             app.setUncaughtExceptionHandler(failure -> StreamThreadExceptionResponse.REPLACE_THREAD);
             AtomicLong restoredRecords = new AtomicLong();
-app.setGlobalStateRestoreListener(new RestoreCounter(restoredRecords));
-try (app) {
+            app.setGlobalStateRestoreListener(new RestoreCounter(restoredRecords));
+            try (app) {
                 // given a million keys, committed
                 app.start();
                 assertThat(app.awaitCaughtUp(PATIENCE)).isTrue();
@@ -79,14 +79,19 @@ try (app) {
     }
 
     private record RestoreCounter(AtomicLong records) implements StateRestoreListener {
-@Override public void onRestoreStart(TopicPartition partition, String store, long startOffset, long endOffset) {}
+        @Override
+        public void onRestoreStart(TopicPartition partition, String store, long startOffset, long endOffset) {}
 
-@Override public void onBatchRestored(TopicPartition partition, String store, long endOffset, long restored) { records.addAndGet(restored); }
+        @Override
+        public void onBatchRestored(TopicPartition partition, String store, long endOffset, long restored) {
+            records.addAndGet(restored);
+        }
 
-@Override public void onRestoreEnd(TopicPartition partition, String store, long restored) {}
-}
+        @Override
+        public void onRestoreEnd(TopicPartition partition, String store, long restored) {}
+    }
 
-/** A processor that executes each record as a command and records the store's contents. */
+    /** A processor that executes each record as a command and records the store's contents. */
     private static final class Probe {
         private final AtomicInteger failures = new AtomicInteger();
         private volatile Map<String, Long> foundAfterRewind = Map.of();

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: one lock; participants are called by one thread of its own, without the lock.
  */
 final class SharedGroup implements LogProvider, AutoCloseable {
-    private final ExecutorService rebalances = Executors.newSingleThreadExecutor(task -> new Thread(task, "rebalances"));
+    private final ExecutorService rebalances =
+            Executors.newSingleThreadExecutor(task -> new Thread(task, "rebalances"));
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final List<Throwable> failures = new ArrayList<>();
     private @Nullable GroupMembership real;

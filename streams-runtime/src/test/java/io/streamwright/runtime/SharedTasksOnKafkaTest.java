@@ -1,6 +1,5 @@
 package io.streamwright.runtime;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.CloseOptions;
@@ -8,6 +7,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Instances on Apache Kafka come and go; they share the tasks, and nothing is lost or counted twice. */

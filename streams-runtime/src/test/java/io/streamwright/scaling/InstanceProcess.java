@@ -46,7 +46,10 @@ final class InstanceProcess implements AutoCloseable {
      */
     static InstanceProcess start(CountingApplication application, String name, Path directory, String... settings) {
         List<String> arguments = new ArrayList<>(List.of(
-                application.address(), application.id(), name, directory.resolve(name).toString()));
+                application.address(),
+                application.id(),
+                name,
+                directory.resolve(name).toString()));
         arguments.addAll(List.of(settings));
         try {
             ProcessBuilder prepared = JavaProcess.prepare(

@@ -1,12 +1,11 @@
 package io.streamwright.store;
 
-import io.streamwright.runtime.InMemoryTempDir;
-import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.state.BuiltInSessionStore;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.SessionStore;
@@ -34,6 +33,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;

@@ -126,9 +126,8 @@ final class SharedStoresTest {
                 assertThat(view.approximateNumEntries()).isNotNegative();
                 Set<Integer> together = new HashSet<>();
                 int keys = 0;
-                try (KeyValueIterator<String, Integer> all = kind == Kind.CUSTOM || newest % 2 == 0
-                        ? view.range("k", "l")
-                        : view.reverseRange("k", "l")) {
+                try (KeyValueIterator<String, Integer> all =
+                        kind == Kind.CUSTOM || newest % 2 == 0 ? view.range("k", "l") : view.reverseRange("k", "l")) {
                     while (all.hasNext()) {
                         together.add(all.next().value);
                         keys++;

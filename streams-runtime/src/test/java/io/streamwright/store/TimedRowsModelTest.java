@@ -1,9 +1,9 @@
 package io.streamwright.store;
 
-import io.streamwright.runtime.InMemoryTempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.LogRecord;
+import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.state.BuiltInKeyValueStore;
 import io.streamwright.state.KeyValueBytesStoreSupplier;
 import io.streamwright.state.StoreBuilder;

@@ -1,8 +1,8 @@
 package io.streamwright.store;
 
-import io.streamwright.runtime.InMemoryTempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.state.BuiltInVersionedStore;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;

@@ -2,8 +2,8 @@ package io.streamwright.testing;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.dsl.fixture.KafkaTopologies;
-import io.streamwright.dsl.fixture.Topologies;
 import io.streamwright.dsl.fixture.StreamJoinTopologies;
+import io.streamwright.dsl.fixture.Topologies;
 import io.streamwright.store.buffer.BufferFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,8 +36,6 @@ final class DriverComparison {
     /** The keys that the versioned fixtures use. */
     private static final List<String> VERSIONED_KEYS =
             List.of("k0", "k1", "k2", "k3", "k4", "k5", "a", "b", "c", "d", "x");
-
-    
 
     /**
      * Results of records without a match have no headers here, and those of other records in Kafka Streams, where they may also come
@@ -314,9 +312,11 @@ final class DriverComparison {
         return false;
     }
 
-    private static long lastTimestamp(List<ProducerRecord<String, String>> input) { return input.stream().mapToLong(ProducerRecord::timestamp).max().orElse(0); }
+    private static long lastTimestamp(List<ProducerRecord<String, String>> input) {
+        return input.stream().mapToLong(ProducerRecord::timestamp).max().orElse(0);
+    }
 
-/** Omits the stores of unmatched records, whose types differ between the libraries. Their changelogs are compared. */
+    /** Omits the stores of unmatched records, whose types differ between the libraries. Their changelogs are compared. */
     private static List<String> storesOf(Map<String, ?> stores) {
         return stores.keySet().stream()
                 .filter(name -> !name.contains("OUTERSHARED") && !name.contains("-shared-join-"))
@@ -348,8 +348,8 @@ final class DriverComparison {
                 Pattern.compile(".*(-subscription-store|-SUBSCRIPTION-STATE-STORE-[0-9]{10})-changelog");
 
         /** Those of Kafka Streams have the records' headers, which its stores do not read. */
-        private static final Pattern JOINED_CHANGELOG = Pattern.compile(
-                ".*((JOIN|OUTER)(THIS|OTHER)-\\d+-store|-join-store|-one|-two|-three)-changelog");
+        private static final Pattern JOINED_CHANGELOG =
+                Pattern.compile(".*((JOIN|OUTER)(THIS|OTHER)-\\d+-store|-join-store|-one|-two|-three)-changelog");
 
         final Map<String, List<String>> records = new TreeMap<>();
         final Map<String, Map<String, String>> changelogs = new TreeMap<>();
@@ -380,7 +380,10 @@ final class DriverComparison {
                     || (topic.endsWith("-changelog") && headers.lastHeader("v") != null);
             byte[] content = waits && value != null ? withoutOffset(value) : value;
             StringBuilder text = new StringBuilder(text(key) + "=" + text(content) + "@" + (waits ? "" : timestamp));
-            if (!hasHeaders && topic.endsWith("-changelog") && (SUBSCRIPTIONS.matcher(topic).matches() || JOINED_CHANGELOG.matcher(topic).matches())) {
+            if (!hasHeaders
+                    && topic.endsWith("-changelog")
+                    && (SUBSCRIPTIONS.matcher(topic).matches()
+                            || JOINED_CHANGELOG.matcher(topic).matches())) {
                 changed(topic, text(key), value == null ? null : text.toString());
                 return;
             }

@@ -1,15 +1,14 @@
 package io.streamwright.testing;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.dsl.fixture.CogroupTopologies;
 import io.streamwright.dsl.fixture.ForeignKeyTopologies;
-import io.streamwright.dsl.fixture.Topologies;
 import io.streamwright.dsl.fixture.SessionTopologies;
 import io.streamwright.dsl.fixture.StreamJoinTopologies;
 import io.streamwright.dsl.fixture.SuppressTopologies;
+import io.streamwright.dsl.fixture.Topologies;
 import io.streamwright.dsl.fixture.WindowTopologies;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.DriverComparison.Seen;
@@ -26,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -61,8 +61,16 @@ final class DroppedByJoinsTest {
                         1,
                         unmatched),
                 join("stream, inner", (builder, in) -> in.join(other(builder), BOTH, WINDOWS, joined()), 2),
-                join("stream, left", (builder, in) -> in.leftJoin(other(builder), BOTH, WINDOWS, joined()), 1, unmatched),
-                join("stream, outer", (builder, in) -> in.outerJoin(other(builder), BOTH, WINDOWS, joined()), 1, unmatched),
+                join(
+                        "stream, left",
+                        (builder, in) -> in.leftJoin(other(builder), BOTH, WINDOWS, joined()),
+                        1,
+                        unmatched),
+                join(
+                        "stream, outer",
+                        (builder, in) -> in.outerJoin(other(builder), BOTH, WINDOWS, joined()),
+                        1,
+                        unmatched),
                 join("stream, right of left", (builder, in) -> other(builder).leftJoin(in, BOTH, WINDOWS, joined()), 2),
                 join(
                         "stream, right of outer",
@@ -113,7 +121,8 @@ final class DroppedByJoinsTest {
                     .readKeyValuesToList()
                     .stream()
                     .map(record -> record.key + "=" + record.value)
-                    .filter(record -> !record.startsWith("k=")) // the valid record's unmatched result, if it is emitted at once
+                    .filter(record ->
+                            !record.startsWith("k=")) // the valid record's unmatched result, if it is emitted at once
                     .toList();
             assertThat(written).isEqualTo(results);
             assertThat(droppedRecords(driver)).isEqualTo(dropped);

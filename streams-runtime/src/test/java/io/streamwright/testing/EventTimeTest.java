@@ -139,7 +139,8 @@ class EventTimeTest {
             assertThat(deadLetter.value()).isEqualTo("b");
             assertThat(deadLetter.timestamp()).isEqualTo(NOW_MS);
             assertThat(new String(
-                            deadLetter.headers()
+                            deadLetter
+                                    .headers()
                                     .lastHeader("__streams.errors.message")
                                     .value(),
                             UTF_8))

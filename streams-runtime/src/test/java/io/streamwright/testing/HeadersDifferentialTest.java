@@ -1,12 +1,11 @@
 package io.streamwright.testing;
 
-import io.streamwright.runtime.InMemoryTempDir;
-import net.jqwik.api.Tag;
-import io.streamwright.dsl.fixture.HeadersStoreTopologies;
-import io.streamwright.dsl.fixture.KafkaHeadersStoreTopologies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.dsl.fixture.HeadersStoreTopologies;
+import io.streamwright.dsl.fixture.KafkaHeadersStoreTopologies;
+import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.store.TaggingSerde;
 import io.streamwright.testing.DriverComparison.Seen;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;

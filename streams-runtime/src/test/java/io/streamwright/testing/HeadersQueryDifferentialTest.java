@@ -1,10 +1,10 @@
 package io.streamwright.testing;
 
-import io.streamwright.dsl.fixture.HeadersStoreTopologies;
-import io.streamwright.dsl.fixture.KafkaHeadersStoreTopologies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.dsl.fixture.HeadersStoreTopologies;
+import io.streamwright.dsl.fixture.KafkaHeadersStoreTopologies;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ReadOnlyRecord;
 import io.streamwright.query.PositionBound;

@@ -1,6 +1,5 @@
 package io.streamwright.testing;
 
-import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.testing.JoinModel.Input;
@@ -14,6 +13,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /**
  * Stream joins agree with the model for any windows and input. So does Kafka Streams, apart from the modelled

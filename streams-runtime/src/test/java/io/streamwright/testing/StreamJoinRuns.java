@@ -1,12 +1,12 @@
 package io.streamwright.testing;
 
-import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.StreamJoined;
 import io.streamwright.kstream.ValueJoiner;
+import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.JoinModel.Input;
 import io.streamwright.testing.JoinModel.Join;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.streamwright.testing;
 
-import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.runtime.InMemoryTempDir;
@@ -23,6 +22,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AfterTry;
 import net.jqwik.api.lifecycle.BeforeTry;
@@ -381,9 +381,9 @@ final class SuppressDifferentialTest {
         if (spec.windowed) {
             var windows = builder.<String, String>stream("in")
                     .groupByKey()
-                    .windowedBy(org.apache.kafka.streams.kstream.TimeWindows.ofSizeAndGrace(
-                                    spec.sizeMs(), spec.graceMs())
-                            .advanceBy(spec.advanceMs()))
+                    .windowedBy(
+                            org.apache.kafka.streams.kstream.TimeWindows.ofSizeAndGrace(spec.sizeMs(), spec.graceMs())
+                                    .advanceBy(spec.advanceMs()))
                     .reduce(
                             (text, value) -> "del".equals(value) ? null : text + value,
                             org.apache.kafka.streams.kstream.Materialized.with(Serdes.String(), Serdes.String()));

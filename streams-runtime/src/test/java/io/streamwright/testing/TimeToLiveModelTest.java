@@ -1,7 +1,5 @@
 package io.streamwright.testing;
 
-import io.streamwright.runtime.InMemoryTempDir;
-import net.jqwik.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -9,11 +7,11 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.state.ValueAndTimestamp;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +27,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -195,8 +194,8 @@ final class TimeToLiveModelTest {
             throws IOException {
         Path directory = InMemoryTempDir.create();
         Model model = new Model(spec);
-        try (TopologyTestDriver driver = driver(
-                new TopologySpec(spec.kind, spec.timeToLiveMs, false, spec.inMemory, spec.named), directory)) {
+        try (TopologyTestDriver driver =
+                driver(new TopologySpec(spec.kind, spec.timeToLiveMs, false, spec.inMemory, spec.named), directory)) {
             for (Input input : inputs) {
                 pipe(driver, input);
                 model.pipe(input);

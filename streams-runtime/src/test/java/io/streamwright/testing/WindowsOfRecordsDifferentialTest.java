@@ -1,14 +1,13 @@
 package io.streamwright.testing;
 
-import io.streamwright.runtime.InMemoryTempDir;
-import net.jqwik.api.Tag;
-import io.streamwright.dsl.fixture.AggregationSample;
-import io.streamwright.dsl.fixture.KafkaAggregationTopologies;
-import io.streamwright.dsl.fixture.AggregationTopologies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.dsl.fixture.AggregationSample;
 import io.streamwright.dsl.fixture.AggregationSample.Work;
+import io.streamwright.dsl.fixture.AggregationTopologies;
+import io.streamwright.dsl.fixture.KafkaAggregationTopologies;
+import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.DriverComparison.Seen;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +26,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.LongRange;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;

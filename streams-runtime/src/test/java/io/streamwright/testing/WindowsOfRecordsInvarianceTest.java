@@ -1,14 +1,13 @@
 package io.streamwright.testing;
 
-import io.streamwright.runtime.InMemoryTempDir;
-import net.jqwik.api.Tag;
-import io.streamwright.dsl.fixture.AggregationSample;
-import io.streamwright.dsl.fixture.AggregationTopologies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
+import io.streamwright.dsl.fixture.AggregationSample;
 import io.streamwright.dsl.fixture.AggregationSample.Work;
+import io.streamwright.dsl.fixture.AggregationTopologies;
+import io.streamwright.runtime.InMemoryTempDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +26,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;

@@ -93,7 +93,8 @@ final class BrokerSettings {
         } catch (TopicAuthorizationException refused) {
             if (refusalTold.compareAndSet(false, true)) {
                 LOG.warn(
-                        "cannot read topic settings, DESCRIBE_CONFIGS on topic {} is missing: a record " + "above its max.message.bytes makes the whole transaction fail",
+                        "cannot read topic settings, DESCRIBE_CONFIGS on topic {} is missing: a record "
+                                + "above its max.message.bytes makes the whole transaction fail",
                         topic);
             }
             return Optional.empty();

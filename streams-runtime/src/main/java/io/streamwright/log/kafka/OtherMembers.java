@@ -55,7 +55,11 @@ final class OtherMembers {
             isWaiting = true;
             metNanos = clock.nanoTime();
             LOG.warn(
-                    "group {} has members that are not Streamwright instances: {}. If these instances were stopped " + "without leaving the group, as KafkaStreams.close() does, this one joins when their sessions are " + "over, and waits {} s at most. To save the time, close them with " + "CloseOptions.groupMembershipOperation(LEAVE_GROUP), or remove them with " + "Admin.removeMembersFromConsumerGroup",
+                    "group {} has members that are not Streamwright instances: {}. If these instances were stopped "
+                            + "without leaving the group, as KafkaStreams.close() does, this one joins when their sessions are "
+                            + "over, and waits {} s at most. To save the time, close them with "
+                            + "CloseOptions.groupMembershipOperation(LEAVE_GROUP), or remove them with "
+                            + "Admin.removeMembersFromConsumerGroup",
                     groupId,
                     names.get(),
                     limit.toSeconds());

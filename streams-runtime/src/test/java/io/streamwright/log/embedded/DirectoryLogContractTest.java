@@ -1,12 +1,12 @@
 package io.streamwright.log.embedded;
 
-import org.junit.jupiter.api.Tag;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogContractTest;
 import io.streamwright.log.embedded.storage.FlushMode;
 import io.streamwright.log.embedded.storage.RocksLogStorage;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract in a directory. */

@@ -1,6 +1,5 @@
 package io.streamwright.log.kafka;
 
-import org.junit.jupiter.api.Tag;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.log.LogClient;
@@ -14,6 +13,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** The contract on a broker, which all tests share: each begins without topics and groups. */
 @Tag("broker")

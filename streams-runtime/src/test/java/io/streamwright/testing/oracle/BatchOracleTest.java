@@ -1,10 +1,10 @@
 package io.streamwright.testing.oracle;
 
-import org.junit.jupiter.api.Tag;
 import io.streamwright.runtime.InMemoryTempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

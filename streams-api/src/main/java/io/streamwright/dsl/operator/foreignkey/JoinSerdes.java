@@ -61,7 +61,8 @@ public record JoinSerdes<K, V, KO>(
             T data = serde.deserializer().deserialize(topic, headers, bytes);
             if (data == null) {
                 throw new StreamsException("deserializer "
-                        + serde.deserializer().getClass().getName() + " returned null for " + bytes.length + " bytes for "
+                        + serde.deserializer().getClass().getName() + " returned null for " + bytes.length
+                        + " bytes for "
                         + topic);
             }
             return data;

@@ -60,7 +60,8 @@ public final class NotifySubscribers<K, KO, VO>
     public void process(Record<KO, Change<VO>> update) {
         Change<VO> change = update.value();
         if (!change.latest()) {
-            DroppedRecords.superseded(logger, context(), "a table join ignores out-of-order updates of a versioned table");
+            DroppedRecords.superseded(
+                    logger, context(), "a table join ignores out-of-order updates of a versioned table");
             return;
         }
         if (change.newValue() == null && change.oldValue() == null) {

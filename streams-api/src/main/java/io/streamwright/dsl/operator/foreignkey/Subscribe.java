@@ -72,7 +72,8 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
     @Override
     public void process(Record<K, Change<V>> update) {
         if (!update.value().latest()) {
-            DroppedRecords.superseded(logger, context(), "a table join ignores out-of-order updates of a versioned table");
+            DroppedRecords.superseded(
+                    logger, context(), "a table join ignores out-of-order updates of a versioned table");
             return;
         }
         V newValue = update.value().newValue();

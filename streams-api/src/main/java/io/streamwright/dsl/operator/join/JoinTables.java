@@ -62,7 +62,8 @@ public final class JoinTables extends ContextualProcessor<Object, Change<Object>
     @Override
     public void process(Record<Object, Change<Object>> update) {
         if (!update.value().latest()) {
-            DroppedRecords.superseded(logger, context(), "a table join ignores out-of-order updates of a versioned table");
+            DroppedRecords.superseded(
+                    logger, context(), "a table join ignores out-of-order updates of a versioned table");
         } else if (!rule.sharedTables.isEmpty()) {
             context().forward(update.withValue(new JoinSharedTable.SideUpdate(this, update)));
         } else {

@@ -93,7 +93,8 @@ public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, Def
     }
 
     private static SerializationException malformed(String topic, String why) {
-        return new SerializationException("record of repartition topic " + topic + " is not an update of a grouped table: " + why);
+        return new SerializationException(
+                "record of repartition topic " + topic + " is not an update of a grouped table: " + why);
     }
 
     @Override

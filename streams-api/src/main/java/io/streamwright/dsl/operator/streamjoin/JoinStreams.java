@@ -114,7 +114,8 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
         context().forward(new Record<>(key, work.joiner().apply(key, left, right), timestamp));
     }
 
-    private boolean forwardMatches(Record<@Nullable K, Kept<V>> record, K key, V value, Opened<K, V1, V2, VOther> stores) {
+    private boolean forwardMatches(
+            Record<@Nullable K, Kept<V>> record, K key, V value, Opened<K, V1, V2, VOther> stores) {
         JoinSide opposite = side.opposite();
         long fromMs = reach.fromMs(side, record.timestamp());
 

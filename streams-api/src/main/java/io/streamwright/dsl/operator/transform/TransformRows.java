@@ -52,7 +52,10 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
             public @Nullable ValueAndTimestamp<VOut> of(K key, @Nullable ValueAndTimestamp<V> row) {
                 long timestampMs = row == null ? UNKNOWN_MS : row.timestamp();
                 VOut value = view.<K, V, VOut>transform(
-                        transformer, CurrentRecord.withoutRecord(timestampMs), key, ValueAndTimestamp.getValueOrNull(row));
+                        transformer,
+                        CurrentRecord.withoutRecord(timestampMs),
+                        key,
+                        ValueAndTimestamp.getValueOrNull(row));
                 return ValueAndTimestamp.make(value, timestampMs);
             }
 

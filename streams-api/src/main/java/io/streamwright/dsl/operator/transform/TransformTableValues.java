@@ -78,7 +78,8 @@ public final class TransformTableValues<K, V, VOut> extends ContextualProcessor<
     }
 
     private @Nullable VOut transformed(Record<K, ?> record, @Nullable V value) {
-        CurrentRecord work = new CurrentRecord(record.timestamp(), record.headers(), context().recordMetadata());
+        CurrentRecord work = new CurrentRecord(
+                record.timestamp(), record.headers(), context().recordMetadata());
         return requireNonNull(view, "context of a transformer")
                 .<K, V, VOut>transform(transformer, work, record.key(), value);
     }

@@ -119,7 +119,8 @@ final class ForeignKeyFormatsTest {
     }
 
     @Property
-    void response_hasTheBytesOfKafkaStreams_andIsReadAsWritten(@ForAll("responses") SubscriptionResponse<String> response) {
+    void response_hasTheBytesOfKafkaStreams_andIsReadAsWritten(
+            @ForAll("responses") SubscriptionResponse<String> response) {
         // given
         SubscriptionResponseWrapper<String> theirs =
                 new SubscriptionResponseWrapper<>(halves(response.rowHash()), response.foreignValue(), 3);

@@ -37,7 +37,8 @@ public final class ConnectionCheck {
         SETTINGS.put(IllegalSaslStateException.class, "security.protocol, which is not that of the listener");
         SETTINGS.put(
                 SslAuthenticationException.class,
-                "ssl.truststore.location, which must hold the CA that signed the brokers' " + "certificates, and ssl.keystore.location if brokers ask for one");
+                "ssl.truststore.location, which must hold the CA that signed the brokers' "
+                        + "certificates, and ssl.keystore.location if brokers ask for one");
         SETTINGS.put(AuthenticationException.class, "the sasl and ssl settings");
     }
 

@@ -1,11 +1,11 @@
 package io.streamwright.log.embedded.simulation;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.embedded.simulation.broken.BrokenRule;
 import io.streamwright.log.embedded.simulation.check.Violation;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -1,35 +1,36 @@
 package io.streamwright.log.embedded.simulation;
 
-import org.junit.jupiter.api.Tag;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.streamwright.log.embedded.coordinator.AddOutcome;
-import io.streamwright.log.embedded.simulation.check.Checks;
-import org.apache.kafka.clients.consumer.CommitFailedException;
-import org.apache.kafka.common.errors.ConcurrentTransactionsException;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.coordinator.EndedTransaction;
-import java.util.EnumSet;
-import io.streamwright.log.embedded.group.FetchOutcome;
-import io.streamwright.log.embedded.protocol.GroupId;
-import io.streamwright.log.embedded.group.GroupRecord;
-import java.util.HashSet;
 import io.streamwright.log.embedded.coordinator.InitOutcome;
-import org.apache.kafka.common.errors.InvalidProducerEpochException;
-import io.streamwright.log.embedded.group.JoinOutcome;
-import java.util.List;
-import io.streamwright.log.embedded.protocol.MarkerOutcome;
-import org.apache.kafka.common.errors.OutOfOrderSequenceException;
-import io.streamwright.log.embedded.protocol.PartitionId;
-import io.streamwright.log.embedded.partition.PartitionRecord;
-import io.streamwright.log.embedded.simulation.cluster.Protocol;
-import java.util.Set;
 import io.streamwright.log.embedded.coordinator.TransactionState;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import io.streamwright.log.embedded.simulation.cluster.World;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.streamwright.log.embedded.group.FetchOutcome;
+import io.streamwright.log.embedded.group.GroupRecord;
+import io.streamwright.log.embedded.group.JoinOutcome;
+import io.streamwright.log.embedded.partition.PartitionRecord;
+import io.streamwright.log.embedded.protocol.GroupId;
+import io.streamwright.log.embedded.protocol.MarkerOutcome;
+import io.streamwright.log.embedded.protocol.PartitionId;
+import io.streamwright.log.embedded.simulation.check.Checker;
+import io.streamwright.log.embedded.simulation.check.Checks;
 import io.streamwright.log.embedded.simulation.cluster.Answer;
 import io.streamwright.log.embedded.simulation.cluster.FaultKind;
-import io.streamwright.log.embedded.simulation.check.Checker;
+import io.streamwright.log.embedded.simulation.cluster.Protocol;
+import io.streamwright.log.embedded.simulation.cluster.World;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.common.errors.ConcurrentTransactionsException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.OutOfOrderSequenceException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Guards against a simulation that passes only because some fault or protocol path never occurs. */
@@ -40,22 +41,35 @@ class EveryFaultStrikesTest {
     private final Set<FaultKind> missingFaults = EnumSet.allOf(FaultKind.class);
     private final Set<EndedTransaction.Cause> missingEndCauses = EnumSet.allOf(EndedTransaction.Cause.class);
     private final Set<Class<?>> missingRecords = new HashSet<>(List.of(
-            CoordinatorRecord.IdExpired.class, PartitionRecord.ProducersExpired.class, GroupRecord.ProducerExpired.class));
+            CoordinatorRecord.IdExpired.class,
+            PartitionRecord.ProducersExpired.class,
+            GroupRecord.ProducerExpired.class));
     private final Set<Object> missingRetries = new HashSet<>(List.of(
             new InitOutcome.TryLater(TransactionState.PREPARE_COMMIT),
             new InitOutcome.TryLater(TransactionState.PREPARE_ABORT),
             new AddOutcome.TryLater(TransactionState.PREPARE_COMMIT)));
     private final Set<Class<?>> missingResponses = new HashSet<>(List.of(
-            InitOutcome.Fenced.class, AddOutcome.Fenced.class, AddOutcome.TimedOut.class, AddOutcome.UnknownIdentity.class,
-            EndOutcome.Fenced.class, EndOutcome.TimedOut.class, EndOutcome.UnknownIdentity.class,
-            MarkerOutcome.AlreadyEnded.class, MarkerOutcome.StaleCoordinator.class,
-            FetchOutcome.Unstable.class, JoinOutcome.Full.class,
-            ConcurrentTransactionsException.class, InvalidProducerEpochException.class, OutOfOrderSequenceException.class,
-            UnknownTopicOrPartitionException.class, CommitFailedException.class));
+            InitOutcome.Fenced.class,
+            AddOutcome.Fenced.class,
+            AddOutcome.TimedOut.class,
+            AddOutcome.UnknownIdentity.class,
+            EndOutcome.Fenced.class,
+            EndOutcome.TimedOut.class,
+            EndOutcome.UnknownIdentity.class,
+            MarkerOutcome.AlreadyEnded.class,
+            MarkerOutcome.StaleCoordinator.class,
+            FetchOutcome.Unstable.class,
+            JoinOutcome.Full.class,
+            ConcurrentTransactionsException.class,
+            InvalidProducerEpochException.class,
+            OutOfOrderSequenceException.class,
+            UnknownTopicOrPartitionException.class,
+            CommitFailedException.class));
 
     @Test
     void seededRuns_coverEveryFaultAndRecoveryPath() {
-        List<Set<?>> missing = List.of(missingFaults, missingEndCauses, missingRecords, missingRetries, missingResponses);
+        List<Set<?>> missing =
+                List.of(missingFaults, missingEndCauses, missingRecords, missingRetries, missingResponses);
         Simulation simulation = new Simulation(Protocol.CORRECT, () -> Checks.allAnd(new Coverage()));
 
         for (long seed = 0; seed < SEEDS && !missing.stream().allMatch(Set::isEmpty); seed++) {
@@ -80,7 +94,8 @@ class EveryFaultStrikesTest {
         @Override
         public void coordinatorWrites(World world, CoordinatorRecord record, int leaderEpoch) {
             missingRecords.remove(record.getClass());
-            if (record instanceof CoordinatorRecord.IdUpdated updated && updated.metadata().ended() != null) {
+            if (record instanceof CoordinatorRecord.IdUpdated updated
+                    && updated.metadata().ended() != null) {
                 missingEndCauses.remove(updated.metadata().ended().cause());
             }
         }

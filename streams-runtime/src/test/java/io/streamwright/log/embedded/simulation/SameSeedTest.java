@@ -1,12 +1,12 @@
 package io.streamwright.log.embedded.simulation;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A run depends only on its seed, so a failure can be replayed. */
@@ -31,13 +31,14 @@ class SameSeedTest {
         // when
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1", "-cp",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
                         System.getProperty("java.class.path"),
                         SameSeedTest.class.getName())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String ours = fingerprints();
-String theirs = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
+        String theirs = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
         // then
         assertThat(other.waitFor()).isZero();
         assertThat(theirs).isEqualTo(ours);

@@ -1,6 +1,5 @@
 package io.streamwright.log.embedded.simulation.check;
 
-import io.streamwright.log.embedded.simulation.cluster.FaultKind;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.group.GroupRecord;
@@ -17,6 +16,7 @@ import io.streamwright.log.embedded.protocol.PartitionId;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 import io.streamwright.log.embedded.protocol.TransactionKey;
+import io.streamwright.log.embedded.simulation.cluster.FaultKind;
 import io.streamwright.log.embedded.simulation.cluster.World;
 
 /**
@@ -74,11 +74,11 @@ public interface Checker {
     default void toldToRetry(World world, String client, int times) {}
 
     /** A leader responds to a request. */
-default void responseSent(Object outcome) {}
+    default void responseSent(Object outcome) {}
 
-default void faultOccurred(FaultKind fault) {}
+    default void faultOccurred(FaultKind fault) {}
 
-// ---- time
+    // ---- time
 
     /** An event is over. */
     default void stepDone(World world) {}

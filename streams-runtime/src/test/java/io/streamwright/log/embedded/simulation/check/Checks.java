@@ -1,6 +1,5 @@
 package io.streamwright.log.embedded.simulation.check;
 
-import io.streamwright.log.embedded.simulation.cluster.FaultKind;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.group.GroupRecord;
@@ -17,6 +16,7 @@ import io.streamwright.log.embedded.protocol.PartitionId;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 import io.streamwright.log.embedded.protocol.TransactionKey;
+import io.streamwright.log.embedded.simulation.cluster.FaultKind;
 import io.streamwright.log.embedded.simulation.cluster.World;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,9 +36,12 @@ public final class Checks {
         return new Checks(Stream.concat(safety(), liveness()).toList());
     }
 
-    public static Checks allAnd(Checker extra) { return new Checks(Stream.concat(all().checkers.stream(), Stream.of(extra)).toList()); }
+    public static Checks allAnd(Checker extra) {
+        return new Checks(
+                Stream.concat(all().checkers.stream(), Stream.of(extra)).toList());
+    }
 
-/** Returns the checkers that use only the view of clients and readers. */
+    /** Returns the checkers that use only the view of clients and readers. */
     public static Checks ofWhatIsSeen() {
         return new Checks(List.of(new Convergence(), new SequentialModel(), new RetriesSucceed()));
     }
@@ -130,11 +133,15 @@ public final class Checks {
         each(checker -> checker.toldToRetry(world, client, times));
     }
 
-    public void responseSent(Object outcome) { each(checker -> checker.responseSent(outcome)); }
+    public void responseSent(Object outcome) {
+        each(checker -> checker.responseSent(outcome));
+    }
 
-public void faultOccurred(FaultKind fault) { each(checker -> checker.faultOccurred(fault)); }
+    public void faultOccurred(FaultKind fault) {
+        each(checker -> checker.faultOccurred(fault));
+    }
 
-public void stepDone() {
+    public void stepDone() {
         each(checker -> checker.stepDone(world));
     }
 

@@ -14,13 +14,13 @@ final class Calls {
     private final Scheduler time;
     private final Network network;
     private final Directory directory;
-private final Checks checks;
+    private final Checks checks;
 
     Calls(Scheduler time, Network network, Directory directory, Checks checks) {
         this.time = time;
         this.network = network;
         this.directory = directory;
-this.checks = checks;
+        this.checks = checks;
     }
 
     /**
@@ -66,14 +66,15 @@ this.checks = checks;
                     once::giveUp);
             return;
         }
-        request.execute(
-                leader,
-                outcome -> { checks.responseSent(outcome); network.send(
-                        node.name(),
-                        caller.name(),
-                        mail.reply(),
-                        () -> outcome + " to " + what.get(),
-                        () -> once.answer(Optional.of(outcome))); });
+        request.execute(leader, outcome -> {
+            checks.responseSent(outcome);
+            network.send(
+                    node.name(),
+                    caller.name(),
+                    mail.reply(),
+                    () -> outcome + " to " + what.get(),
+                    () -> once.answer(Optional.of(outcome)));
+        });
     }
 
     private static final class Once<O> {

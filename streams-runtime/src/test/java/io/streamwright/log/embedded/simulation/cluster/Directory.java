@@ -69,7 +69,7 @@ public final class Directory {
     void delete(Participant participant) {
         world.trace("directory", () -> participant + " is deleted");
         world.checks().faultOccurred(FaultKind.PARTITION_DELETED);
-deleted.add(participant);
+        deleted.add(participant);
     }
 
     /** A node is gone; its shards have no leader until the next look. */

@@ -100,7 +100,7 @@ final class Nemesis {
             default -> DAY_MS;
         };
         world.checks().faultOccurred(FaultKind.CLOCK_JUMPED);
-node().setClock((long) ((time.random().nextDouble() * 2 - 1) * span));
+        node().setClock((long) ((time.random().nextDouble() * 2 - 1) * span));
     }
 
     private void slowDisk() {

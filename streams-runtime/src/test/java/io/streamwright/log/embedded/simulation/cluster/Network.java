@@ -15,7 +15,7 @@ public final class Network {
     private final Scheduler time;
     private final Trace trace;
     private final FaultRates rates;
-private final Checks checks;
+    private final Checks checks;
     private final Set<String> cut = new HashSet<>();
     private final List<Held> holds = new ArrayList<>();
     private boolean healed;
@@ -24,7 +24,7 @@ private final Checks checks;
         this.time = time;
         this.trace = trace;
         this.rates = rates;
-this.checks = checks;
+        this.checks = checks;
     }
 
     /**
@@ -46,13 +46,14 @@ this.checks = checks;
         }
         boolean lost = !healed && (cut.contains(link(from, to)) || time.happens(rates.drop()));
         trace.add(time, from, () -> (lost ? "-x " : "-> ") + to + ": " + what.get());
-        if (lost) {checks.faultOccurred(FaultKind.MESSAGE_LOST);
+        if (lost) {
+            checks.faultOccurred(FaultKind.MESSAGE_LOST);
             return;
         }
         time.after(delayMs(), delivery);
         if (!healed && time.happens(rates.duplicate())) {
             checks.faultOccurred(FaultKind.MESSAGE_DUPLICATED);
-trace.add(time, from, () -> "=> " + to + ": " + what.get() + " (a second time)");
+            trace.add(time, from, () -> "=> " + to + ": " + what.get() + " (a second time)");
             time.after(delayMs(), delivery);
         }
     }
@@ -101,7 +102,7 @@ trace.add(time, from, () -> "=> " + to + ": " + what.get() + " (a second time)")
     void cut(String one, String other) {
         trace.add(time, "network", () -> "cut between " + one + " and " + other);
         checks.faultOccurred(FaultKind.NETWORK_PARTITIONED);
-cut.add(link(one, other));
+        cut.add(link(one, other));
     }
 
     void join(String one, String other) {

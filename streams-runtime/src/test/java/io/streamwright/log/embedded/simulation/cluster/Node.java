@@ -57,7 +57,7 @@ public final class Node extends Endpoint {
 
     void crash() {
         world.checks().faultOccurred(FaultKind.NODE_CRASHED);
-world.trace(name(), () -> "crashes");
+        world.trace(name(), () -> "crashes");
         List<ShardLeader> lost = leaders();
         die();
         leaders.clear();

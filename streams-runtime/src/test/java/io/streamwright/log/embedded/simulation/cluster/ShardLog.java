@@ -68,7 +68,7 @@ final class ShardLog {
         }
         if (isReplaced(write.leader)) {
             world.checks().faultOccurred(FaultKind.STALE_LEADER_WROTE);
-write.leader.stepDown("the log has a newer leader");
+            write.leader.stepDown("the log has a newer leader");
             return;
         }
         if (fails && !write.records.isEmpty()) {
@@ -112,8 +112,9 @@ write.leader.stepDown("the log has a newer leader");
             frames.add(Arrays.copyOf(torn, world.time().between(0, torn.length - 1)));
         }
         if (!pending.isEmpty()) {
-            world.checks().faultOccurred(kept == 0 ? FaultKind.UNSYNCED_WRITES_LOST : FaultKind.UNSYNCED_WRITES_SURVIVED);
-world.trace("shard" + shard, () -> "of " + pending.size() + " unsynced writes " + kept + " are durable");
+            world.checks()
+                    .faultOccurred(kept == 0 ? FaultKind.UNSYNCED_WRITES_LOST : FaultKind.UNSYNCED_WRITES_SURVIVED);
+            world.trace("shard" + shard, () -> "of " + pending.size() + " unsynced writes " + kept + " are durable");
         }
     }
 

@@ -72,14 +72,14 @@ public final class TaskClient extends Endpoint {
 
     void crash() {
         world.checks().faultOccurred(FaultKind.CLIENT_CRASHED);
-world.trace(name(), () -> "crashes");
+        world.trace(name(), () -> "crashes");
         die();
     }
 
     /** Does nothing for a while, and does not know that it did nothing. */
     void pause(int forMs) {
         world.checks().faultOccurred(FaultKind.CLIENT_PAUSED);
-world.trace(name(), () -> "hangs for " + forMs + " ms");
+        world.trace(name(), () -> "hangs for " + forMs + " ms");
         pausedUntilMs = world.time().nowMs() + forMs;
     }
 
@@ -262,9 +262,10 @@ world.trace(name(), () -> "hangs for " + forMs + " ms");
         transaction = null;
         boolean asOwner = world.time().happens(0.5);
         ProducerIdentity known = asOwner ? identity : null;
-        if (known != null) {world.checks().faultOccurred(FaultKind.CLIENT_REOPENED_WITH_OLD_IDENTITY);
-}
-world.trace(name(), () -> "gives up, and opens anew" + (asOwner ? " as " + known : ""));
+        if (known != null) {
+            world.checks().faultOccurred(FaultKind.CLIENT_REOPENED_WITH_OLD_IDENTITY);
+        }
+        world.trace(name(), () -> "gives up, and opens anew" + (asOwner ? " as " + known : ""));
         later(50, 500, () -> open(known));
     }
 

@@ -1,6 +1,5 @@
 package io.streamwright.log.embedded.simulation.scenario;
 
-import org.junit.jupiter.api.Tag;
 import static io.streamwright.log.embedded.simulation.cluster.Scenario.P0;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +14,7 @@ import io.streamwright.log.embedded.simulation.cluster.Actor;
 import io.streamwright.log.embedded.simulation.cluster.Layout;
 import io.streamwright.log.embedded.simulation.cluster.Protocol;
 import io.streamwright.log.embedded.simulation.cluster.Scenario;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
