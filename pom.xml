@@ -35,7 +35,13 @@
         <rocksdb.version>10.10.1.1</rocksdb.version>
         <slf4j.version>2.0.20</slf4j.version>
         <guava.version>33.8.0-jre</guava.version>
+        <jackson.version>2.21.7</jackson.version>
         <jspecify.version>1.0.1</jspecify.version>
+
+        <!-- The oldest versions that an application's BOM may choose; see docs/environments.md. -->
+        <kafka.oldest.version>3.9.1</kafka.oldest.version>
+        <guava.oldest.version>30.1-jre</guava.oldest.version>
+        <slf4j.oldest.version>1.7.36</slf4j.oldest.version>
 
         <junit.version>5.14.4</junit.version>
         <jqwik.version>1.9.3</jqwik.version>
@@ -46,7 +52,7 @@
         <!-- The last Error Prone that runs on Java 17. -->
         <errorprone.version>2.42.0</errorprone.version>
         <nullaway.version>0.13.1</nullaway.version>
-        <!-- Checks that fight the house style:
+        <!-- Disabled checks:
              ArrayRecordComponent: bytes of records and batches travel as arrays; they are handed over, never compared.
              CanIgnoreReturnValueSuggester: what is configured by chained calls returns itself, without an annotation.
              InlineMeSuggester, DoNotCallSuggester: would put another library's annotations on the public API. -->
@@ -200,8 +206,41 @@
                     <artifactId>maven-dependency-plugin</artifactId>
                     <version>3.11.0</version>
                 </plugin>
-                <!-- Writes the class path of a broker of Kafka, and of its tools, for whoever starts one in a process of its own.
-                     It is this plugin's class path, so that nothing of the broker comes near ours. -->
+                <plugin>
+                    <artifactId>maven-source-plugin</artifactId>
+                    <version>3.4.0</version>
+                    <executions>
+                        <execution>
+                            <id>attach-sources</id>
+                            <goals>
+                                <goal>jar-no-fork</goal>
+                            </goals>
+                        </execution>
+                    </executions>
+                </plugin>
+                <plugin>
+                    <artifactId>maven-javadoc-plugin</artifactId>
+                    <version>3.12.0</version>
+                    <executions>
+                        <execution>
+                            <id>attach-javadoc</id>
+                            <goals>
+                                <goal>jar</goal>
+                            </goals>
+                            <configuration>
+                                <legacyMode>true</legacyMode>
+                                <!-- Only public packages are documented, but they refer to the others. -->
+                                <additionalOptions>-sourcepath "${project.build.sourceDirectory}"</additionalOptions>
+                                <detectOfflineLinks>false</detectOfflineLinks>
+                                <doclint>none</doclint>
+                                <use>false</use>
+                                <quiet>true</quiet>
+                                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                            </configuration>
+                        </execution>
+                    </executions>
+                </plugin>
+                <!-- A Kafka broker and its tools are dependencies of this plugin, which keeps them off the project's class path. -->
                 <plugin>
                     <artifactId>maven-antrun-plugin</artifactId>
                     <version>3.2.0</version>
@@ -228,6 +267,32 @@
                         </dependency>
                     </dependencies>
                     <executions>
+                        <!-- Only the jar gets a module descriptor, so that compilation and tests stay on the class path. -->
+                        <execution>
+                            <id>add-module-descriptor</id>
+                            <goals>
+                                <goal>run</goal>
+                            </goals>
+                            <configuration>
+                                <target>
+                                    <property name="out" value="${project.build.directory}/module-descriptor"/>
+                                    <delete dir="${out}"/>
+                                    <mkdir dir="${out}"/>
+                                    <javac srcdir="src/main/module" destdir="${out}" release="${maven.compiler.release}" includeantruntime="false">
+                                        <modulepath>
+                                            <restrict>
+                                                <path refid="maven.runtime.classpath"/>
+                                                <type type="file"/>
+                                            </restrict>
+                                        </modulepath>
+                                        <compilerarg value="--patch-module"/>
+                                        <compilerarg value="${module.name}=${project.build.outputDirectory}"/>
+                                        <compilerarg value="-Xlint:-module,-requires-transitive-automatic"/>
+                                    </javac>
+                                    <zip destfile="${project.build.directory}/${project.build.finalName}.jar" basedir="${out}" update="true" modificationtime="2026-01-01T00:00:00"/>
+                                </target>
+                            </configuration>
+                        </execution>
                         <execution>
                             <id>write-broker-class-path</id>
                             <goals>

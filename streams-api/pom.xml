@@ -13,6 +13,10 @@
     <artifactId>streams-api</artifactId>
     <name>Streamwright: API</name>
 
+    <properties>
+        <module.name>io.streamwright</module.name>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.apache.kafka</groupId>
@@ -57,6 +61,23 @@
 
     <build>
         <plugins>
+            <plugin>
+                <artifactId>maven-source-plugin</artifactId>
+            </plugin>
+            <plugin>
+                <artifactId>maven-javadoc-plugin</artifactId>
+                <configuration>
+                    <sourceFileIncludes>
+                        <include>io/streamwright/*.java</include>
+                        <include>io/streamwright/errors/*.java</include>
+                        <include>io/streamwright/json/*.java</include>
+                        <include>io/streamwright/kstream/*.java</include>
+                        <include>io/streamwright/processor/**/*.java</include>
+                        <include>io/streamwright/query/*.java</include>
+                        <include>io/streamwright/state/*.java</include>
+                    </sourceFileIncludes>
+                </configuration>
+            </plugin>
             <!-- The programs that run here and in Kafka Streams: the runtime's tests run them on the engine. -->
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
@@ -80,6 +101,10 @@
             <plugin>
                 <artifactId>maven-antrun-plugin</artifactId>
                 <executions>
+                    <execution>
+                        <id>add-module-descriptor</id>
+                        <phase>package</phase>
+                    </execution>
                     <execution>
                         <id>port-to-kafka-streams</id>
                         <phase>generate-test-sources</phase>

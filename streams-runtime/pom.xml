@@ -16,6 +16,7 @@
     <properties>
         <!-- Test classes at a time, each in a process: many wait for brokers, which leaves a core to others. -->
         <forkCount>2</forkCount>
+        <module.name>io.streamwright.runtime</module.name>
     </properties>
 
     <dependencies>
@@ -62,10 +63,63 @@
 
     <build>
         <plugins>
+            <plugin>
+                <artifactId>maven-source-plugin</artifactId>
+            </plugin>
+            <plugin>
+                <artifactId>maven-javadoc-plugin</artifactId>
+                <configuration>
+                    <sourceFileIncludes>
+                        <include>io/streamwright/log/*.java</include>
+                        <include>io/streamwright/reset/*.java</include>
+                        <include>io/streamwright/runtime/*.java</include>
+                        <include>io/streamwright/testing/*.java</include>
+                    </sourceFileIncludes>
+                </configuration>
+            </plugin>
+            <plugin>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>copy-oldest-dependencies</id>
+                        <phase>process-test-resources</phase>
+                        <goals>
+                            <goal>copy</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${maven.test.skip}</skip>
+                            <outputDirectory>${project.basedir}/target/oldest-dependencies</outputDirectory>
+                            <stripVersion>true</stripVersion>
+                            <overWriteReleases>true</overWriteReleases>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>org.apache.kafka</groupId>
+                                    <artifactId>kafka-clients</artifactId>
+                                    <version>${kafka.oldest.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>com.google.guava</groupId>
+                                    <artifactId>guava</artifactId>
+                                    <version>${guava.oldest.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.slf4j</groupId>
+                                    <artifactId>slf4j-api</artifactId>
+                                    <version>${slf4j.oldest.version}</version>
+                                </artifactItem>
+                            </artifactItems>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <!-- The class path of the broker that tests start in a process of its own. -->
             <plugin>
                 <artifactId>maven-antrun-plugin</artifactId>
                 <executions>
+                    <execution>
+                        <id>add-module-descriptor</id>
+                        <phase>package</phase>
+                    </execution>
                     <execution>
                         <id>write-broker-class-path</id>
                         <phase>process-test-resources</phase>

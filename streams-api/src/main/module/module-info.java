@@ -1,0 +1,32 @@
+/** The DSL, Processor API and settings. Applications require {@code io.streamwright.runtime}, which includes this module. */
+module io.streamwright {
+    requires transitive kafka.clients;
+    requires transitive rocksdbjni;
+    requires com.google.common;
+    requires org.slf4j;
+    requires static com.fasterxml.jackson.databind;
+    requires static org.jspecify;
+
+    // kafka-clients is an automatic module and cannot declare these.
+    requires com.github.luben.zstd_jni;
+    requires java.management;
+    requires java.naming;
+    requires java.security.jgss;
+    requires java.security.sasl;
+    requires jdk.unsupported;
+
+    exports io.streamwright;
+    exports io.streamwright.errors;
+    exports io.streamwright.json;
+    exports io.streamwright.kstream;
+    exports io.streamwright.processor;
+    exports io.streamwright.processor.api;
+    exports io.streamwright.processor.assignment;
+    exports io.streamwright.processor.assignment.assignors;
+    exports io.streamwright.query;
+    exports io.streamwright.state;
+    exports io.streamwright.topology to
+            io.streamwright.runtime;
+
+    uses io.streamwright.state.StoreProvider;
+}

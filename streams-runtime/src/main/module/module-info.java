@@ -1,0 +1,25 @@
+/** The engine, both logs and the test driver. */
+module io.streamwright.runtime {
+    requires transitive io.streamwright;
+    requires com.google.common;
+    requires org.slf4j;
+    requires static org.jspecify;
+
+    exports io.streamwright.log;
+    exports io.streamwright.reset;
+    exports io.streamwright.runtime;
+    exports io.streamwright.testing;
+    exports io.streamwright.log.kafka to
+            kafka.clients; // the consumer instantiates the group assignor
+
+    uses io.streamwright.log.LogProvider;
+    uses io.streamwright.store.committed.PersistentStorageProvider;
+
+    provides io.streamwright.log.LogProvider with
+            io.streamwright.log.embedded.EmbeddedLogProvider,
+            io.streamwright.log.kafka.KafkaLogProvider;
+    provides io.streamwright.state.StoreProvider with
+            io.streamwright.store.StandaloneStores;
+    provides io.streamwright.store.committed.PersistentStorageProvider with
+            io.streamwright.store.rocksdb.RocksDbStorageProvider;
+}
