@@ -4,17 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.TopicReader;
-import io.streamwright.runtime.StreamsApp;
 import java.io.StringWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -31,54 +28,32 @@ final class ReadmeProgramTest {
     private static final Path README = Path.of("../README.md");
     private static final Pattern JAVA_BLOCK =
             Pattern.compile("^```java\\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
-    private static final Pattern IMPORTS =
-            Pattern.compile("^The imports are (.*?)\\.$", Pattern.DOTALL | Pattern.MULTILINE);
-    private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
-    private static final String ADDRESS = "embedded:./data";
 
     @TempDir
     Path directory;
 
     @Test
     void programOfTheReadme_countsTheWordsOfItsExample() throws Exception {
-        // given the blocks as they stand, but for the directory
-        String readme = Files.readString(README, UTF_8);
-        List<String> blocks = JAVA_BLOCK
-                .matcher(readme)
+        // given
+        compile(JAVA_BLOCK
+                .matcher(Files.readString(README, UTF_8))
                 .results()
-                .map(block -> block.group(1))
-                .toList();
-        assertThat(blocks).hasSize(2).allSatisfy(block -> assertThat(block).contains(ADDRESS));
+                .findFirst()
+                .orElseThrow()
+                .group(1));
         String address = "embedded:" + directory.resolve("data");
-        String program = blocks.get(0).replace(ADDRESS, address);
-        String filling = blocks.get(1).replace(ADDRESS, address);
-        compile(sourceOf(importsOf(readme), filling, program));
-        // when the topic is filled and the program has read it
+        // when
         URL[] classes = {directory.toUri().toURL()};
-        try (URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader());
-                StreamsApp app = (StreamsApp)
-                        loader.loadClass("ReadmeProgram").getMethod("run").invoke(null)) {
-            assertThat(app.awaitCaughtUp(Duration.ofSeconds(60))).isTrue();
+        try (URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader())) {
+            loader.loadClass("WordCount").getMethod("main", String[].class).invoke(null, (Object)
+                    new String[] {address});
         }
         // then
         assertThat(counts(address)).isEqualTo(Map.of("to", 2L, "be", 2L, "or", 1L, "not", 1L));
     }
 
-    private static List<String> importsOf(String readme) {
-        MatchResult sentence = IMPORTS.matcher(readme).results().findFirst().orElseThrow();
-        return QUOTED.matcher(sentence.group(1))
-                .results()
-                .map(name -> "import " + name.group(1) + ";")
-                .toList();
-    }
-
-    private static String sourceOf(List<String> imports, String filling, String program) {
-        return String.join("\n", imports) + "\npublic final class ReadmeProgram {\n"
-                + "public static StreamsApp run() {\n" + filling + program + "return app;\n}\n}\n";
-    }
-
     private void compile(String source) throws Exception {
-        Path file = Files.writeString(directory.resolve("ReadmeProgram.java"), source, UTF_8);
+        Path file = Files.writeString(directory.resolve("WordCount.java"), source, UTF_8);
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter complaints = new StringWriter();
         List<String> options =

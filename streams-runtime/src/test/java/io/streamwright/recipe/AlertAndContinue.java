@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 // recipe: begin
-/** Tells somebody of every record that is dropped. Thread-safe if who is told is. */
+/** Reports every dropped record. The callback must be thread-safe. */
 public final class AlertAndContinue implements ProcessingExceptionHandler {
     private final ProcessingExceptionHandler next = new LogAndContinueProcessingExceptionHandler();
     private final Consumer<String> alert;
@@ -20,7 +20,7 @@ public final class AlertAndContinue implements ProcessingExceptionHandler {
 
     @Override
     public void configure(Map<String, ?> configs) {
-        next.configure(configs); // reads the name of the topic of dead letters
+        next.configure(configs); // reads the dead-letter topic
     }
 
     @Override

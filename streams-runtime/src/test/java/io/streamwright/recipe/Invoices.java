@@ -5,9 +5,7 @@ import io.streamwright.processor.api.Record;
 import java.util.function.BiConsumer;
 
 // recipe: begin
-/**
- * Sends an invoice for each order to a service that takes each key once. Owner: the task.
- */
+/** Sends each invoice with a key by which the service drops duplicates. */
 public final class Invoices extends ContextualProcessor<String, String, Void, Void> {
     private final BiConsumer<String, String> service;
 

@@ -9,7 +9,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 
 // recipe: begin
-/** Leaves output out that is too large for its topic, with a dead letter that says where it came from. Immutable. */
+/** Skips oversized output, with a dead letter that names the input record. */
 public final class LeaveOutTooLarge implements ProductionExceptionHandler {
     @Override
     public Response handleError(

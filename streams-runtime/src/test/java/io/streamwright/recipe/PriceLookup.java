@@ -7,10 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.function.Function;
 
 // recipe: begin
-/**
- * Asks a service for the price of each item. While the service cannot be reached, the task's transaction is taken back and done
- * again, and the other tasks go on. Owner: the task.
- */
+/** Looks up prices, and repeats the transaction while the service is unreachable. */
 public final class PriceLookup extends ContextualProcessor<String, String, String, String> {
     private final Function<String, String> service;
 
