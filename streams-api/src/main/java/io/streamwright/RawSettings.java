@@ -22,6 +22,7 @@ public final class RawSettings {
      * @throws ConfigException if a key is not a string
      */
     public static Map<String, Object> of(Map<?, ?> given) {
+        ClientsVersion.check(); // every application and log client passes through here first
         Map<String, Object> settings = new HashMap<>();
         given.forEach((key, value) -> {
             if (!(key instanceof String name)) {

@@ -75,6 +75,7 @@ record TopologyOverrides(Map<String, Object> settings) {
             }
         });
         merged.putAll(settings);
-        return new StreamsConfig(application, merged, settings.keySet());
+        return ClassLoading.call(
+                application.classLoader(), () -> new StreamsConfig(application, merged, settings.keySet()));
     }
 }

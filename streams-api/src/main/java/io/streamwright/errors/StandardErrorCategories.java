@@ -11,7 +11,6 @@ import java.util.List;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.ApplicationRecoverableException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
@@ -53,7 +52,6 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.common.errors.RefreshRetriableException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
@@ -108,7 +106,7 @@ final class StandardErrorCategories {
         abortable(table);
         applicationRecoverable(table);
         invalidConfiguration(table);
-        return table.rows.buildOrThrow();
+        return table.rows.build();
     }
 
     private static void retriable(Table table) {
@@ -140,8 +138,9 @@ final class StandardErrorCategories {
                 LeaderNotAvailableException.class,
                 FencedLeaderEpochException.class,
                 UnknownTopicIdException.class,
-                RefreshRetriableException.class,
                 InvalidMetadataException.class);
+        // By name, because older clients lack it.
+        table.both(PRODUCER_REFRESH_RETRIABLE, "org.apache.kafka.common.errors.RefreshRetriableException");
     }
 
     private static void abortable(Table table) {
@@ -164,8 +163,9 @@ final class StandardErrorCategories {
                 InvalidPidMappingException.class,
                 KafkaException.class,
                 RuntimeException.class,
-                UnknownServerException.class,
-                ApplicationRecoverableException.class);
+                UnknownServerException.class);
+        // By name, because older clients lack it.
+        table.both(APPLICATION_RECOVERABLE, "org.apache.kafka.common.errors.ApplicationRecoverableException");
         table.transactionOnly(
                 APPLICATION_RECOVERABLE,
                 FencedInstanceIdException.class,

@@ -1,5 +1,6 @@
 package io.streamwright.state;
 
+import io.streamwright.ClassLoading;
 import io.streamwright.processor.StateStore;
 import java.util.ServiceLoader;
 import org.apache.kafka.common.utils.Bytes;
@@ -61,10 +62,10 @@ public interface StoreProvider {
      * @throws IllegalStateException if there is none
      */
     static StoreProvider installed() {
-        return ServiceLoader.load(StoreProvider.class, StoreProvider.class.getClassLoader())
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        "no state stores found: add streams-runtime to the class path, it has a "
-                                + StoreProvider.class.getName()));
+        return ClassLoading.providers(
+                        StoreProvider.class,
+                        ServiceLoader.load(StoreProvider.class, StoreProvider.class.getClassLoader()),
+                        "io.streamwright.store.StandaloneStores")
+                .get(0);
     }
 }

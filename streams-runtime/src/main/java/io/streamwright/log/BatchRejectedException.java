@@ -10,6 +10,7 @@ public final class BatchRejectedException extends TransactionAbortableException 
     private static final long serialVersionUID = 1L;
 
     public BatchRejectedException(String message, Throwable cause) {
-        super(message, cause);
+        super(message); // older clients have no constructor with a cause
+        initCause(cause);
     }
 }

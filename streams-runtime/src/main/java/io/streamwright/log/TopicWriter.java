@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ApplicationRecoverableException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -260,10 +259,11 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         try {
             await(writer.abort());
             transaction.abortOwedFor = null;
-        } catch (ApplicationRecoverableException fenced) {
-            transaction.lost = failure;
-            throw fenced;
         } catch (KafkaException abortFailure) {
+            if (LogErrors.isFenced(abortFailure)) {
+                transaction.lost = failure;
+                throw abortFailure;
+            }
             if (abortFailure.getCause() instanceof IllegalStateException) {
                 // The transaction committed, although the commit's future failed or was not awaited.
                 transaction.lost = failure;

@@ -16,8 +16,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,7 +108,10 @@ final class WriterPosition {
             if (!topics.mayReadAndWrite(backup.topic())) {
                 return withoutBackup("an ACL is missing");
             }
-        } catch (InvalidConfigurationException | PolicyViolationException denied) {
+        } catch (ApiException denied) {
+            if (!LogErrors.isDenied(denied)) {
+                throw denied;
+            }
             return withoutBackup(denied.toString());
         }
         Uuid topicId = topics.topicIds(Set.of(offsetKey.topic())).getOrDefault(offsetKey.topic(), Uuid.ZERO_UUID);

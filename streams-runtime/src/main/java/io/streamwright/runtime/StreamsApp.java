@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.ClassLoading;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsException;
@@ -119,6 +120,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         this.blueprint = topology.blueprint(config);
         this.config = topology.settings(config);
         this.logProvider = logProvider;
+        config.checkApplicationId();
         this.settings = RuntimeSettings.of(this.config);
         this.lifecycle = new Lifecycle(settings.applicationId(), board, cleanup);
         TopologyCheck.check(blueprint, settings);
@@ -143,7 +145,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the log cannot be opened
      */
     public synchronized void start() {
-        lifecycle.start(this::assemble);
+        ClassLoading.run(config.classLoader(), () -> lifecycle.start(this::assemble));
     }
 
     private RunningApp assemble() {
@@ -243,7 +245,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @return the thread's name, or empty if the application is not running
      */
     public Optional<String> addStreamThread() {
-        return running().flatMap(RunningApp::addWorker);
+        return ClassLoading.call(config.classLoader(), () -> running().flatMap(RunningApp::addWorker));
     }
 
     /** Like {@link #removeStreamThread(Duration)}, without a timeout. */

@@ -2,6 +2,7 @@ package io.streamwright.testing;
 
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogErrors;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.WriterCallOrder;
 import java.util.HashSet;
@@ -165,7 +166,7 @@ final class FaultyWriter implements TransactionalWriter {
     }
 
     private TransactionAbortableException incomplete(RuntimeException cause) {
-        return new TransactionAbortableException(
+        return LogErrors.abortable(
                 "a part of the transaction of " + transactionalId() + " was not written: " + cause.getMessage()
                         + ": abort it, then write it again",
                 cause);

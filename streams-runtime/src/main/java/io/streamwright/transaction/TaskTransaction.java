@@ -18,6 +18,7 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import io.streamwright.errors.TransactionErrorResponse.Action;
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.LogErrors;
 import io.streamwright.log.RecordRejectedException;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.store.RestoreProcess;
@@ -38,7 +39,6 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Runs the transactions that cover the input offsets, store writes and output of one task.
@@ -271,7 +271,7 @@ public final class TaskTransaction {
             if (e.failure() instanceof RecordRejectedException rejected) {
                 throw new LogCallFailedException(
                         LogCall.APPEND,
-                        new TransactionAbortableException(
+                        LogErrors.abortable(
                                 "a changelog record was rejected: " + rejected.getMessage(), rejected.reason()));
             }
             throw e;
@@ -524,8 +524,12 @@ public final class TaskTransaction {
         }
         // One failure is normal: the group may first have to confirm this member.
         failedOpenings++;
-        LOG.atLevel(failedOpenings == 1 ? Level.INFO : Level.WARN)
-                .log("{} cannot be opened yet, attempt={}: {}", describe(), failedOpenings, error.toString());
+        String format = "{} cannot be opened yet, attempt={}: {}";
+        if (failedOpenings == 1) {
+            LOG.info(format, describe(), failedOpenings, error.toString());
+        } else {
+            LOG.warn(format, describe(), failedOpenings, error.toString());
+        }
     }
 
     private void restore(long nowMs) {

@@ -72,8 +72,8 @@ final class GroupMemberships implements AutoCloseable {
                 requireFree(groupId, instanceId);
             }
             OtherMembers others = new OtherMembers(groupId, () -> membersOf(groupId), settings.sessionTimeout(), clock);
-            KafkaMembership membership =
-                    KafkaMembership.join(settings, options, instanceId, rounds, others, () -> leave(groupId, seat));
+            KafkaMembership membership = KafkaMembership.join(
+                    settings, admin, options, instanceId, rounds, others, () -> leave(groupId, seat));
             seat.membership = Optional.of(membership);
             if (!alone && instanceId.isPresent()) {
                 // The broker may have returned the assignment of the previous incarnation, which may have crashed

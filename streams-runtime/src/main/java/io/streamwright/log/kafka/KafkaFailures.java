@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.log.LogErrors;
 import io.streamwright.loop.Causes;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -62,7 +63,7 @@ final class KafkaFailures {
     static RuntimeException ofRecords(String what, Throwable thrown) {
         RuntimeException failure = of(thrown);
         return failure instanceof RetriableException
-                ? new TransactionAbortableException(
+                ? LogErrors.abortable(
                         what + " could not be written, and the producer has given up: " + failure.getMessage(), failure)
                 : failure;
     }

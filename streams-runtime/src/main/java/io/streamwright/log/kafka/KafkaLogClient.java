@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.ClassLoading;
 import io.streamwright.ClientInstanceIds;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
@@ -93,7 +94,7 @@ final class KafkaLogClient implements LogClient {
 
     private static <T> T make(String what, Supplier<T> maker) {
         try {
-            return maker.get();
+            return ClassLoading.call(maker);
         } catch (KafkaException failure) {
             RuntimeException cause = KafkaFailures.of(failure);
             if (cause instanceof ConfigException) {

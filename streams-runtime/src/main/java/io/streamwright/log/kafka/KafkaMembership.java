@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.ClassLoading;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.kafka.access.AclFailures;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -50,6 +51,7 @@ final class KafkaMembership implements GroupMembership {
     /** Matches no topic, so that a member without topics can still subscribe and join. */
     private static final Pattern NO_TOPIC = Pattern.compile("(?!)");
 
+    private final Admin admin;
     private final MemberOptions options;
     private final MemberRebalances rounds;
     private final OtherMembers others;
@@ -65,18 +67,20 @@ final class KafkaMembership implements GroupMembership {
 
     private KafkaMembership(
             Map<String, Object> config,
+            Admin admin,
             MemberOptions options,
             MemberRebalances rounds,
             OtherMembers others,
             Runnable onClose,
             String threadName) {
+        this.admin = admin;
         this.options = options;
         this.rounds = rounds;
         this.others = others;
         this.onClose = onClose;
         config.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, List.of(GroupAssignor.class.getName()));
         config.put(GroupAssignor.ROUNDS, rounds);
-        this.consumer = new KafkaConsumer<>(config);
+        this.consumer = ClassLoading.call(() -> new KafkaConsumer<byte[], byte[]>(config));
         this.rights = AclFailures.of(config);
         this.thread = LoopThread.start(threadName, this::run);
     }
@@ -91,6 +95,7 @@ final class KafkaMembership implements GroupMembership {
      */
     static KafkaMembership join(
             KafkaLogSettings settings,
+            Admin admin,
             MemberOptions options,
             Optional<String> instanceId,
             MemberRebalances rounds,
@@ -98,6 +103,7 @@ final class KafkaMembership implements GroupMembership {
             Runnable onClose) {
         KafkaMembership membership = new KafkaMembership(
                 settings.member(options.groupId(), instanceId),
+                admin,
                 options,
                 rounds,
                 others,
@@ -195,11 +201,11 @@ final class KafkaMembership implements GroupMembership {
 
     private void leave(boolean leaves) {
         try {
-            consumer.close(CloseOptions.timeout(LEAVE_LIMIT)
-                    .withGroupMembershipOperation(
-                            leaves
-                                    ? CloseOptions.GroupMembershipOperation.LEAVE_GROUP
-                                    : CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP));
+            if (leaves) {
+                VersionedCalls.closeAndLeave(consumer, admin, LEAVE_LIMIT);
+            } else {
+                VersionedCalls.close(consumer, LEAVE_LIMIT);
+            }
         } catch (RuntimeException failure) {
             LOG.warn("member of group {} has left without an answer", options.groupId(), failure);
         }

@@ -12,14 +12,12 @@ import java.util.Collection;
 import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -30,7 +28,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
@@ -202,40 +199,20 @@ final class KafkaReader implements LogReader {
         } catch (TopicAuthorizationException refused) {
             throw rights.explainTopic(refused, AclOperation.READ, refused.unauthorizedTopics());
         }
+        // An interceptor may drop the next offsets, without which no reader would get past a final marker.
+        Map<TopicPartition, OffsetAndMetadata> nextOffsets = intercepted && polled.isEmpty()
+                ? VersionedCalls.advancedPositions(consumer, positions)
+                : VersionedCalls.nextOffsets(consumer, polled, positions);
         List<FetchedRecords> fetched = new ArrayList<>();
-        for (TopicPartition partition : moved(polled)) {
+        for (TopicPartition partition : Sets.union(nextOffsets.keySet(), polled.partitions())) {
             List<LogRecord> records = records(polled.records(partition));
-            OffsetAndMetadata next = polled.nextOffsets().get(partition);
+            OffsetAndMetadata next = nextOffsets.get(partition);
             long nextOffset = next == null ? records.get(records.size() - 1).offset() + 1 : next.offset();
             fetched.add(new FetchedRecords(partition, records, nextOffset));
             positions.put(partition, nextOffset);
             noteStableEnd(partition, nextOffset);
         }
-        if (fetched.isEmpty()) {
-
-            return intercepted ? skippedOffsets() : fetched;
-        }
         return fetched;
-    }
-
-    /** Asks for the positions that an interceptor left out, without which no reader would get past a final marker. */
-    private List<FetchedRecords> skippedOffsets() {
-        List<FetchedRecords> skipped = new ArrayList<>();
-        try {
-            for (Map.Entry<TopicPartition, Long> known : positions.entrySet()) {
-                long position = consumer.position(known.getKey(), Duration.ZERO);
-                if (position > known.getValue()) {
-                    skipped.add(new FetchedRecords(known.getKey(), List.of(), position));
-                }
-            }
-        } catch (TimeoutException | WakeupException beingValidated) {
-            return List.of(); // the next poll asks again
-        }
-        for (FetchedRecords moved : skipped) {
-            positions.put(moved.partition(), moved.nextOffset());
-            noteStableEnd(moved.partition(), moved.nextOffset());
-        }
-        return skipped;
     }
 
     private void requirePositions() {
@@ -261,13 +238,6 @@ final class KafkaReader implements LogReader {
         if (closed) {
             close();
         }
-    }
-
-    /** An interceptor that makes records of its own may leave the next offsets out (KIP-1094). */
-    private static Set<TopicPartition> moved(ConsumerRecords<byte[], byte[]> polled) {
-        Set<TopicPartition> moved = new LinkedHashSet<>(polled.nextOffsets().keySet());
-        moved.addAll(polled.partitions());
-        return moved;
     }
 
     private static List<LogRecord> records(List<ConsumerRecord<byte[], byte[]>> polled) {
@@ -314,7 +284,7 @@ final class KafkaReader implements LogReader {
     @Override
     public void close() {
         closed = true;
-        consumer.close(CloseOptions.timeout(Duration.ZERO));
+        VersionedCalls.close(consumer, Duration.ZERO);
         onClose.run();
     }
 

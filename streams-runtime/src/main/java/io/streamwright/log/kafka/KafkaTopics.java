@@ -31,7 +31,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
-import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -369,9 +368,7 @@ record KafkaTopics(
 
     @Override
     public Set<String> groupIds() {
-        return await(admin.listGroups().valid()).stream()
-                .map(GroupListing::groupId)
-                .collect(Collectors.toSet());
+        return VersionedCalls.groupIds(admin);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.streamwright.log.kafka;
 import io.streamwright.log.BatchRejectedException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogErrors;
 import io.streamwright.log.RecordRejectedException;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
@@ -205,8 +206,7 @@ final class KafkaWriter implements TransactionalWriter {
         RuntimeException failure = open.failure();
         if (failure != null) {
             throw failure instanceof RecordTooLargeException
-                    ? new TransactionAbortableException(
-                            "the broker rejected an earlier record: " + failure.getMessage(), failure)
+                    ? LogErrors.abortable("the broker rejected an earlier record: " + failure.getMessage(), failure)
                     : failure;
         }
     }

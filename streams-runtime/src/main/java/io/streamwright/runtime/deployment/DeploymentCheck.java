@@ -7,6 +7,7 @@ import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
@@ -24,8 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,7 +94,10 @@ public final class DeploymentCheck {
             if (comparison.hasChanges()) {
                 deploymentTopic.write(comparison.before(), comparison.after());
             }
-        } catch (InvalidConfigurationException | PolicyViolationException denied) {
+        } catch (ApiException denied) {
+            if (!LogErrors.isDenied(denied)) {
+                throw denied;
+            }
             // Applications whose topics are created by hand must run without this one.
             LOG.warn(
                     "cannot record the deployment of application {}, so incompatible changes of its stores may go unnoticed. Create topic {}"

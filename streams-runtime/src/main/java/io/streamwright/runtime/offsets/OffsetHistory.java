@@ -25,7 +25,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Remembers in a local file that the application has committed offsets, so that their expiry is not taken for a first
@@ -110,11 +109,12 @@ public final class OffsetHistory {
             }
         } catch (IOException | KafkaException e) {
             // A stateless application may run on a read-only file system.
-            LOG.atLevel(retryAtMs == Long.MIN_VALUE ? Level.WARN : Level.DEBUG)
-                    .log(
-                            "cannot update {}, so expired offsets may go unnoticed: {}",
-                            directory.resolve(FILE),
-                            e.toString());
+            String format = "cannot update {}, so expired offsets may go unnoticed: {}";
+            if (retryAtMs == Long.MIN_VALUE) {
+                LOG.warn(format, directory.resolve(FILE), e.toString());
+            } else {
+                LOG.debug(format, directory.resolve(FILE), e.toString());
+            }
             retryAtMs = nowMs + SAVE_INTERVAL_MS;
         }
     }

@@ -1,5 +1,6 @@
 package io.streamwright.store.committed;
 
+import io.streamwright.ClassLoading;
 import io.streamwright.processor.TaskId;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,10 +27,11 @@ public interface PersistentStorageProvider {
 
     /** Returns the provider on the class path. */
     static PersistentStorageProvider installed() {
-        return ServiceLoader.load(PersistentStorageProvider.class, PersistentStorageProvider.class.getClassLoader())
-                .findFirst()
-                .orElseThrow(
-                        () -> new IllegalStateException("no storage for persistent stores found on the class path: "
-                                + "streams-runtime has one, is its META-INF/services missing from a shaded jar?"));
+        return ClassLoading.providers(
+                        PersistentStorageProvider.class,
+                        ServiceLoader.load(
+                                PersistentStorageProvider.class, PersistentStorageProvider.class.getClassLoader()),
+                        "io.streamwright.store.rocksdb.RocksDbStorageProvider")
+                .get(0);
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.store.rocksdb;
 
+import io.streamwright.ClassLoading;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.LastSteps;
@@ -54,8 +55,7 @@ final class ConfigSetters implements AutoCloseable {
     }
 
     private static Class<?> loaded(String name) throws ClassNotFoundException {
-        ClassLoader ofThread = Thread.currentThread().getContextClassLoader();
-        return Class.forName(name, true, ofThread != null ? ofThread : ConfigSetters.class.getClassLoader());
+        return Class.forName(name, true, ClassLoading.currentLoader());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.streamwright.log.embedded.execution;
 
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.LogErrors;
 import io.streamwright.log.embedded.coordinator.AddOutcome;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.group.TxnOffsetOutcome;
@@ -58,7 +59,7 @@ public final class WriterTransaction {
     }
 
     private TransactionAbortableException incomplete(Throwable cause) {
-        return new TransactionAbortableException(
+        return LogErrors.abortable(
                 "a part of the transaction of " + transactionalId + " was not written: " + cause.getMessage()
                         + ": abort it, then write it anew",
                 cause);

@@ -1,0 +1,39 @@
+package io.streamwright.log;
+
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidPidMappingException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TransactionAbortableException;
+
+/** Hides how Kafka's exceptions differ between supported client versions. For internal use. */
+public final class LogErrors {
+    private LogErrors() {}
+
+    /** Creates an abortable error with a cause, for which older clients have no constructor. */
+    public static TransactionAbortableException abortable(String message, Throwable cause) {
+        var error = new TransactionAbortableException(message);
+        error.initCause(cause);
+        return error;
+    }
+
+    /** Returns whether the producer has lost its identity. Older clients have no common superclass for these. */
+    static boolean isFenced(Throwable error) {
+        return error instanceof ProducerFencedException
+                || error instanceof InvalidProducerEpochException
+                || error instanceof InvalidPidMappingException;
+    }
+
+    /** Returns whether ACLs, a policy or settings forbid the call. Older clients have no common superclass for these. */
+    public static boolean isDenied(Throwable error) {
+        return error instanceof AuthorizationException
+                || error instanceof InvalidReplicationFactorException
+                || error instanceof InvalidTopicException
+                || error instanceof InvalidConfigurationException
+                || error instanceof PolicyViolationException;
+    }
+}

@@ -1,0 +1,101 @@
+package io.streamwright.log.kafka;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.MemberToRemove;
+import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.WakeupException;
+
+/** Makes the calls that differ between supported versions of kafka-clients. No other class may use API newer than 3.9. */
+@SuppressWarnings({"deprecation", "removal"}) // older clients lack the replacements
+final class VersionedCalls {
+    private static final boolean HAS_NEXT_OFFSETS = hasMethod(ConsumerRecords.class, ".nextOffsets(");
+    private static final boolean HAS_LIST_GROUPS = hasMethod(Admin.class, ".listGroups(");
+    private static final boolean HAS_CLOSE_OPTIONS = hasMethod(Consumer.class, ".CloseOptions)");
+
+    private VersionedCalls() {}
+
+    private static boolean hasMethod(Class<?> type, String signaturePart) {
+        return Arrays.stream(type.getMethods())
+                .anyMatch(method -> method.toString().contains(signaturePart));
+    }
+
+    /**
+     * Returns the positions that a poll advanced, also past markers and aborted records (KIP-1094).
+     *
+     * @param before the positions before the poll
+     */
+    static Map<TopicPartition, OffsetAndMetadata> nextOffsets(
+            Consumer<?, ?> consumer, ConsumerRecords<?, ?> polled, Map<TopicPartition, Long> before) {
+        return HAS_NEXT_OFFSETS ? polled.nextOffsets() : advancedPositions(consumer, before);
+    }
+
+    /** Asks the consumer for its advanced positions. One that is being validated is left for the next call. */
+    static Map<TopicPartition, OffsetAndMetadata> advancedPositions(
+            Consumer<?, ?> consumer, Map<TopicPartition, Long> before) {
+        Map<TopicPartition, OffsetAndMetadata> advanced = new HashMap<>();
+        before.forEach((partition, old) -> position(consumer, partition)
+                .filter(position -> position > old)
+                .ifPresent(position -> advanced.put(partition, new OffsetAndMetadata(position))));
+        return advanced;
+    }
+
+    private static Optional<Long> position(Consumer<?, ?> consumer, TopicPartition partition) {
+        try {
+            return Optional.of(consumer.position(partition, Duration.ZERO));
+        } catch (TimeoutException | WakeupException beingValidated) {
+            return Optional.empty();
+        }
+    }
+
+    static Set<String> groupIds(Admin admin) {
+        if (HAS_LIST_GROUPS) {
+            return KafkaFailures.await(admin.listGroups().valid()).stream()
+                    .map(GroupListing::groupId)
+                    .collect(Collectors.toSet());
+        }
+        return KafkaFailures.await(admin.listConsumerGroups().valid()).stream()
+                .map(group -> group.groupId())
+                .collect(Collectors.toSet());
+    }
+
+    /** Closes a consumer. A static member remains in its group. */
+    static void close(Consumer<?, ?> consumer, Duration timeout) {
+        if (HAS_CLOSE_OPTIONS) {
+            consumer.close(CloseOptions.timeout(timeout));
+        } else {
+            consumer.close(timeout);
+        }
+    }
+
+    /** Closes a consumer and removes it from its group, even if it is a static member (KIP-1092). */
+    static void closeAndLeave(Consumer<?, ?> consumer, Admin admin, Duration timeout) {
+        if (HAS_CLOSE_OPTIONS) {
+            consumer.close(CloseOptions.timeout(timeout)
+                    .withGroupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
+            return;
+        }
+        ConsumerGroupMetadata member = consumer.groupMetadata();
+        consumer.close(timeout);
+        member.groupInstanceId().ifPresent(id -> {
+            var removal = new RemoveMembersFromConsumerGroupOptions(Set.of(new MemberToRemove(id)));
+            removal.timeoutMs(Math.toIntExact(timeout.toMillis()));
+            KafkaFailures.await(admin.removeMembersFromConsumerGroup(member.groupId(), removal)
+                    .all());
+        });
+    }
+}
