@@ -16,6 +16,7 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.embedded.Ledger;
 import io.streamwright.runtime.StreamsApp;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -79,7 +81,11 @@ class ReleasedStateTest {
 
         try (LogClient log = Logs.open(address, Map.of())) {
             writeInput(address, STORED_RECORDS, ALL_RECORDS);
+            assertThat(unconfirmedPolicies(log)).contains("compact");
+            int unconfirmed = unconfirmedPolicies(log).size();
             process(address, Map.of());
+
+            assertThat(unconfirmedPolicies(log)).hasSizeLessThan(unconfirmed).contains("compact,delete");
 
             outputs(address)
                     .forEach((topic, output) ->
@@ -104,6 +110,21 @@ class ReleasedStateTest {
         try (LogClient log = Logs.open(address, Map.of())) {
             assertThat(log.topics().topicIds(ids.keySet())).isEqualTo(ids);
         }
+    }
+
+    /** The archive is of a halted process, and has compacted batches, expired records and a deleted topic. */
+    @Test
+    void logOfFormat2_opensWhole(@TempDir Path directory) throws IOException {
+        unzip("log-format-2.zip", directory);
+
+        assertThat(Ledger.verify(directory)).isEqualTo(65);
+    }
+
+    private static List<String> unconfirmedPolicies(LogClient log) {
+        return log.topics().names().stream()
+                .map(topic -> log.topics().unconfirmedConfig(topic).get("cleanup.policy"))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private static void unzip(String resource, Path directory) throws IOException {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class TopicSetup implements TopicCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(TopicSetup.class);
+
+    private static final Map<String, String> ONLY_COMPACTED =
+            Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT);
 
     private final LogTopics topics;
     private final boolean autoCreate;
@@ -54,6 +58,10 @@ public final class TopicSetup implements TopicCatalog {
             internalPartitions.put(topic.name(), topic.partitions());
             if (partitionCount(topic.name()).isEmpty()) {
                 create(topic);
+            } else if (topics.unconfirmedConfig(topic.name()).equals(ONLY_COMPACTED)
+                    && topic.config().entrySet().containsAll(ONLY_COMPACTED.entrySet())
+                    && !topic.config().containsKey(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)) {
+                topics.confirmConfig(topic.name()); // its store needs only the latest value of each key
             }
         }
     }

@@ -123,7 +123,10 @@ final class CleanerModelTest extends CleanerFixture {
     }
 
     private void cleanWithAFailedWrite() {
-        storage.afterNextWrite(() -> storage.failNextWrite(FaultyLogStorage.Failure.values()[random.nextInt(2)]));
+        storage.afterNextWrite(() -> storage.failNextWrite(
+                random.nextBoolean()
+                        ? FaultyLogStorage.Failure.NOTHING_WRITTEN
+                        : FaultyLogStorage.Failure.ANSWER_LOST));
         cleaner.step();
         storage.afterNextWrite(() -> {});
         storage.failNextWrite(null);
