@@ -9,6 +9,7 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.BlockingCalls;
 import io.streamwright.runtime.deployment.DeploymentCheck;
+import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
@@ -17,6 +18,7 @@ import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.runtime.topics.TopicWatcher;
+import io.streamwright.store.rocksdb.DiskSpaceWait;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.RetryPolicy;
 import java.time.Duration;
@@ -80,6 +82,11 @@ final class RunningApp {
                 () -> topics.createMissing(layout.current().internalTopics()));
         this.membership = call("join the group", () -> log.join(member.options(), participant));
         cleanup.add(() -> leaveGroup(remainsInGroup.getAsBoolean()));
+        if (config.bootstrapServers().startsWith("memory:")
+                && config.getString(StreamsConfig.STATE_DIR_CONFIG) == null) {
+            cleanup.add(new StateDirectory(settings.stateDirectory())::deleteTemporary);
+        }
+        cleanup.add(DiskSpaceWait.enable(settings.stateDirectory(), services.supervisor()::isActive)::close);
         cleanup.add(member.abandoned()::close);
         // After joining, because offsets cannot expire from then on.
         var offsets = new ExpiredOffsetsCheck(log.forBookkeeping(), applicationId, definitions.offsetHistory());

@@ -59,7 +59,9 @@ public record StateDirectory(Path path) {
      */
     public void prepare(boolean groupMayWrite) {
         try {
-            Files.createDirectories(path);
+            synchronized (StateDirectory.class) { // see deleteTemporary
+                Files.createDirectories(path);
+            }
         } catch (IOException e) {
             throw new StreamsException(
                     "cannot use state directory " + path + " (" + e
@@ -116,6 +118,24 @@ public record StateDirectory(Path path) {
             throw new StreamsException("cannot delete the local state in " + path + ": " + e, e);
         }
         deleteIfEmpty();
+    }
+
+    /**
+     * Deletes the state of an in-memory log, and the parents that this leaves empty below the user's directory in {@code
+     * java.io.tmpdir}. The class's monitor keeps those from vanishing under another application that is starting.
+     */
+    public void deleteTemporary() {
+        delete();
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir", "."));
+        synchronized (StateDirectory.class) {
+            Path parent = path.getParent();
+            while (parent != null
+                    && parent.startsWith(temporary)
+                    && parent.getNameCount() > temporary.getNameCount() + 1
+                    && parent.toFile().delete()) {
+                parent = parent.getParent();
+            }
+        }
     }
 
     private void deleteIdentityUnlessLocked() throws IOException {

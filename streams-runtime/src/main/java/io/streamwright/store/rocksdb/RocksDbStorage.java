@@ -229,7 +229,7 @@ final class RocksDbStorage implements CommittedStorage {
                             CheckpointFormat.encode(update.checkpoint()));
                 }
             }
-            families.database().write(withoutLog, batch);
+            DiskSpaceWait.retry(lock.directory(), () -> families.database().write(withoutLog, batch));
         } catch (RocksDBException e) {
             throw named(updates.get(0).store()).failed("write a commit", e);
         }
@@ -275,7 +275,7 @@ final class RocksDbStorage implements CommittedStorage {
     private void flush(boolean waits) {
         RocksDB database = families.database();
         try (FlushOptions options = new FlushOptions().setWaitForFlush(waits).setAllowWriteStall(true)) {
-            database.flush(options, families.all());
+            DiskSpaceWait.retry(lock.directory(), () -> database.flush(options, families.all()));
         } catch (RocksDBException e) {
             throw new ProcessorStateException(
                     "cannot flush the state in " + database.getName() + ": " + e.getMessage()
@@ -291,7 +291,7 @@ final class RocksDbStorage implements CommittedStorage {
         try (WriteBatch batch = new WriteBatch()) {
             drop(batch, store, KeyRange.ALL);
             putPosition(batch, name, 0);
-            families.database().write(withoutLog, batch);
+            DiskSpaceWait.retry(lock.directory(), () -> families.database().write(withoutLog, batch));
         } catch (RocksDBException e) {
             throw store.failed("empty the store", e);
         }
