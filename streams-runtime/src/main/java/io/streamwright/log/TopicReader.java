@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -108,6 +109,12 @@ public final class TopicReader<K, V> implements AutoCloseable {
         return List.copyOf(partitions);
     }
 
+    /** Skips the records that are committed now. */
+    public void seekToEnd() {
+        owner.check();
+        client.topics().stableOffsets(partitions).forEach(reader::seek);
+    }
+
     /**
      * Returns the next committed records, in offset order within each partition.
      *
@@ -115,11 +122,12 @@ public final class TopicReader<K, V> implements AutoCloseable {
      * @return the records; empty if none was available
      * @throws SerializationException if the next record cannot be deserialized; the message identifies it, and the next
      *     call skips it
+     * @throws OffsetOutOfRangeException if unread records were deleted; the next call continues after them
      */
     public List<ConsumerRecord<K, V>> poll(Duration timeout) {
         owner.check();
         List<ConsumerRecord<K, V>> records = new ArrayList<>();
-        List<FetchedRecords> all = reader.poll(timeout);
+        List<FetchedRecords> all = pollRetained(timeout);
         for (int index = 0; index < all.size(); index++) {
             FetchedRecords fetched = all.get(index);
             for (LogRecord record : fetched.records()) {
@@ -137,6 +145,17 @@ public final class TopicReader<K, V> implements AutoCloseable {
             }
         }
         return records;
+    }
+
+    private List<FetchedRecords> pollRetained(Duration timeout) {
+        try {
+            return reader.poll(timeout);
+        } catch (OffsetOutOfRangeException outOfRange) {
+            client.topics()
+                    .startOffsets(outOfRange.partitions())
+                    .forEach((partition, start) -> reader.seek(partition, Math.max(start, reader.position(partition))));
+            throw outOfRange;
+        }
     }
 
     private void putBack(FetchedRecords fetched) {
@@ -244,7 +263,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
                     .toList();
             reader.pause(others);
             try {
-                reader.poll(WAIT).forEach(this::take);
+                pollRetained(WAIT).forEach(this::take);
             } finally {
                 reader.resume(others);
             }
@@ -275,13 +294,13 @@ public final class TopicReader<K, V> implements AutoCloseable {
             try {
                 return deserialize(next.partition, next.record);
             } catch (SerializationException failure) {
-                endBehind(next);
+                endAfter(next);
                 throw failure;
             }
         }
 
         /** Ends the iteration, skips the bad record and rewinds to the records not yet returned. */
-        private void endBehind(Fetched bad) {
+        private void endAfter(Fetched bad) {
             Map<TopicPartition, Long> positions = new HashMap<>();
             positions.put(bad.partition, bad.record.offset() + 1);
             for (Fetched rest : ready) {

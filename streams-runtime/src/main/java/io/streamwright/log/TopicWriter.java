@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>After a failure the writer drops the records written since the last commit and remains usable. If it was fenced,
  * or the response to a commit was lost, all later calls fail and it must be reopened.
  *
+ * <p>On an embedded log that another process owns, a transaction is sent when it commits, and survives a restart of that
+ * process.
+ *
  * <p>Partitions added to the topic are used from the next transaction on.
  *
  * <p>Confined to the first thread that uses it.

@@ -1,15 +1,19 @@
 package io.streamwright.log.embedded;
 
+import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
-import io.streamwright.log.embedded.storage.LogStorage;
+import io.streamwright.log.embedded.shared.SharedDirectory;
+import io.streamwright.log.embedded.socket.ServedLog;
 import io.streamwright.log.embedded.storage.MemoryLogStorage;
-import io.streamwright.log.embedded.storage.RocksLogStorage;
+import io.streamwright.loop.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
@@ -17,10 +21,17 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  *
  * <p>Clients of the same directory or name in one process share a log, which uses the first client's settings. It
  * closes with the last client, and an in-memory log then loses its data.
+ *
+ * <p>A client whose settings include {@code application.id} keeps the directory in this process. Other clients also work
+ * while another process owns it.
  */
 public final class EmbeddedLogProvider implements LogProvider {
     private static final String DIRECTORY_PREFIX = "embedded:";
     private static final String MEMORY_PREFIX = "memory:";
+
+    // Static, because directory locks belong to the process.
+    private static final OpenLogs<SharedDirectory> DIRECTORIES = new OpenLogs<>(SharedDirectory::close);
+    private static final OpenLogs<EmbeddedLog> IN_MEMORY = new OpenLogs<>(EmbeddedLog::close);
 
     /** Called by {@link java.util.ServiceLoader}. */
     public EmbeddedLogProvider() {}
@@ -32,7 +43,10 @@ public final class EmbeddedLogProvider implements LogProvider {
 
     @Override
     public boolean mayExist(String address) {
-        return address.startsWith(MEMORY_PREFIX) || Files.isDirectory(canonical(address));
+        return address.startsWith(MEMORY_PREFIX)
+                || Stream.of("log", "log.marker")
+                        .map(canonical(address)::resolve)
+                        .anyMatch(path -> !Files.notExists(path));
     }
 
     @Override
@@ -40,14 +54,19 @@ public final class EmbeddedLogProvider implements LogProvider {
         EmbeddedLogSettings settings = EmbeddedLogSettings.of(config);
         if (address.startsWith(MEMORY_PREFIX)) {
             String name = address.substring(MEMORY_PREFIX.length());
-            return OpenLogs.client(address, settings, () -> new MemoryLogStorage(name));
+            return IN_MEMORY.client(
+                    name,
+                    () -> EmbeddedLog.start(new MemoryLogStorage(name), settings, Clock.system()),
+                    EmbeddedLogClient::new);
         }
         Path directory = canonical(address);
-        return OpenLogs.client(DIRECTORY_PREFIX + directory, settings, () -> storageIn(directory, settings));
-    }
-
-    private static LogStorage storageIn(Path directory, EmbeddedLogSettings settings) {
-        return RocksLogStorage.open(directory, settings.flush());
+        Supplier<ServedLog> opener = () -> DirectoryLog.open(directory, settings);
+        boolean isApplication = config.containsKey(StreamsConfig.APPLICATION_ID_CONFIG);
+        return DIRECTORIES.client(
+                directory.toString(),
+                () -> new SharedDirectory(directory),
+                (shared, release) ->
+                        isApplication ? shared.pinnedClient(opener, release) : shared.client(opener, release));
     }
 
     /** Returns the canonical path, which need not exist yet. */
@@ -61,7 +80,7 @@ public final class EmbeddedLogProvider implements LogProvider {
             return Path.of(path).toFile().getCanonicalFile().toPath();
         } catch (InvalidPathException | IOException cause) {
             throw new InvalidConfigurationException(
-                    "bootstrap.servers=" + address + " names no possible directory: " + cause.getMessage(), cause);
+                    "bootstrap.servers=" + address + " is not a valid path: " + cause.getMessage(), cause);
         }
     }
 }

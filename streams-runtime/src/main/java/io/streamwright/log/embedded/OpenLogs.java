@@ -1,53 +1,57 @@
 package io.streamwright.log.embedded;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.embedded.storage.LogStorage;
-import io.streamwright.loop.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Reference-counts the logs that are open in this process.
+ * Counts the clients of each log in this process, and closes a log with its last client.
  *
- * <p>Thread-safe: one lock is held while opening or closing, because a directory can be open only once. The state is
- * static because directory locks are process-wide.
+ * <p>Thread-safe. A log closes under the lock of {@code this}, so that it cannot be reopened before it is closed.
+ *
+ * @param <T> the kind of log
  */
-final class OpenLogs {
-    private static final Map<String, Counted> BY_ADDRESS = new HashMap<>();
+final class OpenLogs<T> {
+    private final Map<String, T> logs = new HashMap<>();
+    private final Multiset<String> clients = HashMultiset.create();
+    private final Consumer<T> closer;
 
-    private OpenLogs() {}
+    OpenLogs(Consumer<T> closer) {
+        this.closer = closer;
+    }
 
-    /** Returns a client of the log at an address; opens it if nobody has it open. */
-    static LogClient client(String address, EmbeddedLogSettings settings, Supplier<LogStorage> storage) {
-        synchronized (BY_ADDRESS) {
-            Counted counted = BY_ADDRESS.get(address);
-            if (counted == null) {
-                counted = new Counted(EmbeddedLog.start(storage.get(), settings, Clock.system()));
-                BY_ADDRESS.put(address, counted);
-            }
-            counted.clients++;
-            return new EmbeddedLogClient(counted.log, () -> release(address));
+    /**
+     * Returns a new client of a log.
+     *
+     * @param create creates the log if it has no client yet
+     * @param connect creates the client, which must run the given action when it is closed; may block
+     */
+    LogClient client(String name, Supplier<T> create, BiFunction<T, Runnable, LogClient> connect) {
+        T log = acquire(name, create);
+        try {
+            return connect.apply(log, () -> release(name, log));
+        } catch (RuntimeException | Error failure) {
+            release(name, log);
+            throw failure;
         }
     }
 
-    private static void release(String address) {
-        synchronized (BY_ADDRESS) {
-            Counted counted = BY_ADDRESS.get(address);
-            if (counted != null && --counted.clients == 0) {
-                BY_ADDRESS.remove(address);
-                counted.log.close();
-            }
-        }
+    private synchronized T acquire(String name, Supplier<T> create) {
+        T log = logs.computeIfAbsent(name, missing -> create.get());
+        clients.add(name);
+        return log;
     }
 
-    /** Guarded by the lock. */
-    private static final class Counted {
-        private final EmbeddedLog log;
-        private int clients;
-
-        Counted(EmbeddedLog log) {
-            this.log = log;
+    private synchronized void release(String name, T log) {
+        clients.remove(name);
+        if (!clients.contains(name)) {
+            logs.remove(name);
+            closer.accept(log);
         }
     }
 }

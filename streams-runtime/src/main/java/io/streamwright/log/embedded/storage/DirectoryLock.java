@@ -56,12 +56,7 @@ final class DirectoryLock implements AutoCloseable {
 
     private static ProcessLock locked(Path directory) throws IOException {
         ProcessLock.Attempt attempt = ProcessLock.tryTake(directory, FILE_NAME);
-        return attempt.lock().orElseThrow(() -> inUse(directory, attempt.holder()));
-    }
-
-    private static InvalidConfigurationException inUse(Path directory, String pid) {
-        return new InvalidConfigurationException("directory " + directory + " is in use by process " + pid
-                + "; one process at a time may open a log: stop that process or choose another directory");
+        return attempt.lock().orElseThrow(() -> new DirectoryInUseException(directory, attempt.holder()));
     }
 
     private static InvalidConfigurationException unusable(Path directory, String why, @Nullable IOException cause) {

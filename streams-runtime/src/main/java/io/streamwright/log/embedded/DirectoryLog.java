@@ -1,0 +1,112 @@
+package io.streamwright.log.embedded;
+
+import io.streamwright.log.LogClient;
+import io.streamwright.log.TransactionListing;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.log.embedded.coordinator.EndedTransaction;
+import io.streamwright.log.embedded.coordinator.InitRequest;
+import io.streamwright.log.embedded.coordinator.TransactionMetadata;
+import io.streamwright.log.embedded.execution.DescribeTransactionalId;
+import io.streamwright.log.embedded.execution.OpenTransactionalId;
+import io.streamwright.log.embedded.protocol.ProducerIdentity;
+import io.streamwright.log.embedded.protocol.TransactionEnd;
+import io.streamwright.log.embedded.socket.ServedLog;
+import io.streamwright.log.embedded.storage.RocksLogStorage;
+import io.streamwright.loop.Clock;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidPidMappingException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adapts an embedded log for use by several processes. Thread-safe. */
+record DirectoryLog(EmbeddedLog log) implements ServedLog {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryLog.class);
+
+    static DirectoryLog open(Path directory, EmbeddedLogSettings settings) {
+        DirectoryLog opened = new DirectoryLog(
+                EmbeddedLog.start(RocksLogStorage.open(directory, settings.flush()), settings, Clock.system()));
+        try {
+            opened.abortOpenTransactions();
+        } catch (KafkaException failure) {
+            LOG.warn("could not abort the open transactions in {}; they end at their timeout", directory, failure);
+        }
+        return opened;
+    }
+
+    /** No writer can continue a transaction of the previous owner, and it would hold up readers until its timeout. */
+    private void abortOpenTransactions() {
+        for (TransactionListing listing : new EmbeddedTopics(log).transactions()) {
+            if (listing.startTimeMs().isPresent()) {
+                init(
+                        new WriterOptions(
+                                listing.transactionalId(),
+                                Duration.ofMillis(listing.timeoutMs()),
+                                EmbeddedLog.REPLY_TIMEOUT),
+                        new ProducerIdentity(listing.producerId(), listing.producerEpoch()));
+            }
+        }
+    }
+
+    @Override
+    public LogClient client(Runnable onClose) {
+        return new EmbeddedLogClient(log, onClose);
+    }
+
+    @Override
+    public ProducerIdentity initProducer(WriterOptions options) {
+        return init(options, null);
+    }
+
+    @Override
+    public ProducerIdentity resumeProducer(WriterOptions options, ProducerIdentity known) {
+        // An earlier identity only looks up the current one. The current one ends the transaction and raises the epoch.
+        return init(options, init(options, known));
+    }
+
+    private ProducerIdentity init(WriterOptions options, @Nullable ProducerIdentity known) {
+        InitRequest request = new InitRequest(
+                options.transactionalId(), options.transactionTimeout().toMillis(), known);
+        return log.call(
+                "transactional id " + options.transactionalId() + " to be opened",
+                options.openTimeout(),
+                reply -> new OpenTransactionalId(request, reply));
+    }
+
+    @Override
+    public TransactionalWriter writer(String transactionalId, ProducerIdentity producer) {
+        return new EmbeddedWriter(log, transactionalId, producer);
+    }
+
+    @Override
+    public long currentEpoch(String transactionalId) {
+        return describe(transactionalId).producer().epoch();
+    }
+
+    @Override
+    public OptionalLong committedEpoch(String transactionalId) {
+        EndedTransaction last = describe(transactionalId).ended();
+        return last != null && last.end() == TransactionEnd.COMMIT
+                ? OptionalLong.of(last.dataEpoch())
+                : OptionalLong.empty();
+    }
+
+    private TransactionMetadata describe(String transactionalId) {
+        Optional<TransactionMetadata> metadata = log.call(
+                "the state of transactional id " + transactionalId,
+                EmbeddedLog.REPLY_TIMEOUT,
+                reply -> new DescribeTransactionalId(transactionalId, reply));
+        return metadata.orElseThrow(() -> new InvalidPidMappingException(
+                "transactional id " + transactionalId + " has expired; reopen the writer"));
+    }
+
+    @Override
+    public void close() {
+        log.close();
+    }
+}

@@ -1,0 +1,101 @@
+package io.streamwright.log.embedded.shared;
+
+import io.streamwright.log.embedded.socket.Connection;
+import io.streamwright.log.embedded.socket.ConnectionLostException;
+import io.streamwright.log.embedded.socket.Request;
+import io.streamwright.log.embedded.socket.ServedLog;
+import io.streamwright.log.embedded.socket.Session;
+import io.streamwright.log.embedded.socket.SocketFile;
+import io.streamwright.log.embedded.socket.SocketServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One period in which this process owns a directory: the open log with its socket server. Thread-safe. */
+final class Ownership implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMinutes(1);
+
+    private final SocketFile socket;
+    private final ServedLog log;
+    private final Runnable handOver;
+    private final Gate requests = new Gate();
+    private final Gate transactions = new Gate();
+    private final Optional<SocketServer> server;
+
+    Ownership(SocketFile socket, ServedLog log, Runnable handOver) {
+        this.socket = socket;
+        this.log = log;
+        this.handOver = handOver;
+        this.server = listen();
+    }
+
+    private Optional<SocketServer> listen() {
+        try {
+            return Optional.of(SocketServer.start(socket, this::connect, STALL_TIMEOUT));
+        } catch (IOException | UnsupportedOperationException failure) {
+            LOG.warn(
+                    "other processes cannot use the log in {}, because its socket could not be created: {}",
+                    socket.logDirectory(),
+                    failure.toString());
+            return Optional.empty();
+        }
+    }
+
+    ServedLog log() {
+        return log;
+    }
+
+    /** Returns the gate for transactions that write directly to the log, which a change of owner would abort. */
+    Gate transactions() {
+        return transactions;
+    }
+
+    Connection connect() {
+        return new LocalConnection();
+    }
+
+    @Override
+    public void close() {
+        server.ifPresent(SocketServer::stopListening);
+        transactions.close();
+        requests.close();
+        if (!requests.drain(CLOSE_TIMEOUT)) {
+            LOG.warn("closing the log in {} while a request is still running", socket.logDirectory());
+        }
+        server.ifPresent(SocketServer::close);
+        log.close();
+    }
+
+    private final class LocalConnection implements Connection {
+        private final Session session = new Session(log, handOver);
+
+        @Override
+        public <A, R> R call(Request<A, R> request, A argument) {
+            if (request == Request.HAND_OVER) {
+                return request.execute(session, argument); // outside the gate, which it drains
+            }
+            if (!requests.enter()) {
+                throw new ConnectionLostException(socket.logDirectory(), false, null);
+            }
+            try {
+                return request.execute(session, argument);
+            } finally {
+                requests.leave();
+            }
+        }
+
+        @Override
+        public void wakeup() {
+            session.wakeup();
+        }
+
+        @Override
+        public void close() {
+            session.close();
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.streamwright.log.embedded.shared;
+
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.MemberOptions;
+import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.log.embedded.protocol.ProducerIdentity;
+import io.streamwright.log.embedded.socket.Connection;
+import io.streamwright.log.embedded.socket.Request;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/** A client that works whichever process owns the directory. Thread-safe. */
+final class SharedClient implements LogClient {
+    private final Path directory;
+    private final Supplier<Connection> connector;
+    private final Supplier<Optional<Ownership>> ownership;
+    private final Supplier<LogClient> pin;
+    private final Runnable onClose;
+
+    /** The close actions of the open readers, writers and pins. */
+    private final Map<Object, Runnable> opened = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    SharedClient(
+            Path directory,
+            Supplier<Connection> connector,
+            Supplier<Optional<Ownership>> ownership,
+            Supplier<LogClient> pin,
+            Runnable onClose) {
+        this.directory = directory;
+        this.connector = connector;
+        this.ownership = ownership;
+        this.pin = pin;
+        this.onClose = onClose;
+    }
+
+    @Override
+    public LogTopics topics() {
+        checkOpen();
+        return new SharedTopics(connector);
+    }
+
+    @Override
+    public LogReader openReader(ReaderOptions options) {
+        LogReader reader = new SharedReader(topics(), new OwnerLink(connector), options, opened::remove);
+        opened.put(reader, reader::close);
+        return reader;
+    }
+
+    @Override
+    public TransactionalWriter openWriter(WriterOptions options) {
+        checkOpen();
+        ProducerIdentity producer = OwnerLink.call(connector, Request.INIT_PRODUCER, options);
+        TransactionalWriter writer = new SharedWriter(
+                ownership.get(),
+                producer,
+                new SpoolingWriter(new OwnerLink(connector), options, producer),
+                opened::remove);
+        opened.put(writer, writer::close);
+        return writer;
+    }
+
+    /** Pins the log until this client is closed, because a membership would not survive a change of owner. */
+    @Override
+    public GroupMembership join(MemberOptions options) {
+        checkOpen();
+        LogClient pinned = pin.get();
+        opened.put(pinned, pinned::close);
+        return pinned.join(options);
+    }
+
+    private void checkOpen() {
+        if (closed.get()) {
+            throw new IllegalStateException("this client of the log in " + directory + " is closed");
+        }
+    }
+
+    @Override
+    public void close() {
+        if (closed.compareAndSet(false, true)) {
+            try {
+                opened.values().forEach(Runnable::run);
+            } finally {
+                onClose.run();
+            }
+        }
+    }
+}

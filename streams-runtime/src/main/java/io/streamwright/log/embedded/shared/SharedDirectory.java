@@ -1,0 +1,191 @@
+package io.streamwright.log.embedded.shared;
+
+import io.streamwright.log.LogClient;
+import io.streamwright.log.embedded.socket.Connection;
+import io.streamwright.log.embedded.socket.ConnectionLostException;
+import io.streamwright.log.embedded.socket.Request;
+import io.streamwright.log.embedded.socket.ServedLog;
+import io.streamwright.log.embedded.socket.SocketConnection;
+import io.streamwright.log.embedded.socket.SocketFile;
+import io.streamwright.log.embedded.storage.DirectoryInUseException;
+import io.streamwright.loop.Clock;
+import io.streamwright.loop.Pause;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This process's access to a log directory, whichever process owns it.
+ *
+ * <p>The directory's lock decides who the owner is. An application needs the log in its own process, so it
+ * <em>pins</em> it. Any other client connects to the owner's socket, or becomes the owner if there is none. An owner
+ * without a pin hands the directory over when an application asks for it, and continues through the socket.
+ *
+ * <p>Thread-safe: ownership changes under the lock of {@code this}.
+ */
+public final class SharedDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SharedDirectory.class);
+
+    /** How long a process may hold the lock without listening, while it opens or closes the log. */
+    private static final Duration OWNER_TIMEOUT = Duration.ofMinutes(1);
+
+    /** The same for a directory that never had a socket, whose owner is probably an older version. */
+    private static final Duration FIRST_OWNER_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long a client that lost its owner leaves the lock to an application that may be starting. */
+    private static final Duration TAKEOVER_DELAY = Duration.ofMillis(500);
+
+    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(10);
+    private static final long RETRY_MS = 20;
+
+    private final Path directory;
+    private final SocketFile socket;
+
+    // Volatile: an open transaction must be able to make requests while a handover holds the lock and waits for it.
+    private volatile @Nullable Ownership ownership;
+    private int pins;
+    private boolean closed;
+
+    /** Creates the access without touching the directory, whose path must be absolute. */
+    public SharedDirectory(Path directory) {
+        this.directory = directory;
+        this.socket = new SocketFile(directory);
+    }
+
+    /**
+     * Returns a client that follows the owner.
+     *
+     * @param opener opens the log in this process, or throws {@link DirectoryInUseException}
+     * @param onClose runs once when the client is closed
+     */
+    public LogClient client(Supplier<ServedLog> opener, Runnable onClose) {
+        connect(opener, Duration.ZERO).close();
+        Supplier<ServedLog> reopener = () -> {
+            if (!Files.isDirectory(directory)) {
+                throw new InvalidConfigurationException("the log in " + directory + " was deleted while in use");
+            }
+            return opener.get();
+        };
+        return new SharedClient(
+                directory,
+                () -> connect(reopener, TAKEOVER_DELAY),
+                () -> Optional.ofNullable(ownership),
+                () -> pinnedClient(reopener, () -> {}),
+                onClose);
+    }
+
+    private Connection connect(Supplier<ServedLog> opener, Duration takeoverDelay) {
+        Ownership owned = ownership;
+        return owned != null ? owned.connect() : findOwner(opener, takeoverDelay);
+    }
+
+    private synchronized Connection findOwner(Supplier<ServedLog> opener, Duration takeoverDelay) {
+        checkOpen();
+        long startNanos = Clock.system().nanoTime();
+        while (ownership == null) {
+            try {
+                return new SocketConnection(socket);
+            } catch (IOException | UnsupportedOperationException unreachable) {
+                if (hasElapsed(takeoverDelay, startNanos)) {
+                    tryToOwn(opener, startNanos, unreachable);
+                } else {
+                    Pause.forMs(RETRY_MS);
+                }
+            }
+        }
+        return ownership.connect();
+    }
+
+    /**
+     * Returns a direct client, and keeps the log in this process until it is closed.
+     *
+     * @throws InvalidConfigurationException if another process keeps the directory
+     */
+    public synchronized LogClient pinnedClient(Supplier<ServedLog> opener, Runnable onClose) {
+        checkOpen();
+        long startNanos = Clock.system().nanoTime();
+        // The lock is tried first, so that the storage's classes are loaded before the current owner is disturbed.
+        Exception unreachable = null;
+        while (ownership == null) {
+            tryToOwn(opener, startNanos, unreachable);
+            if (ownership == null) {
+                try (Connection owner = new SocketConnection(socket)) {
+                    owner.call(Request.HAND_OVER, Request.None.NONE);
+                } catch (IOException | UnsupportedOperationException | ConnectionLostException gone) {
+                    unreachable = gone;
+                }
+            }
+        }
+        pins++;
+        return ownership.log().client(() -> {
+            unpin();
+            onClose.run();
+        });
+    }
+
+    /** Becomes the owner, or pauses before the next attempt. */
+    private void tryToOwn(Supplier<ServedLog> opener, long startNanos, @Nullable Exception unreachable) {
+        try {
+            ownership = new Ownership(socket, opener.get(), this::handOver);
+        } catch (DirectoryInUseException inUse) {
+            if (unreachable != null
+                    && hasElapsed(socket.wasEverBound() ? OWNER_TIMEOUT : FIRST_OWNER_TIMEOUT, startNanos)) {
+                throw new InvalidConfigurationException(
+                        inUse.getMessage() + " (its socket cannot be reached: " + unreachable + ")", inUse);
+            }
+            Pause.forMs(RETRY_MS);
+        }
+    }
+
+    private static boolean hasElapsed(Duration duration, long startNanos) {
+        return Clock.system().nanoTime() - startNanos >= duration.toNanos();
+    }
+
+    private void checkOpen() {
+        if (closed) {
+            throw new KafkaException("the log in " + directory + " is closed");
+        }
+    }
+
+    private synchronized void unpin() {
+        pins--;
+    }
+
+    private synchronized void handOver() {
+        if (pins > 0) {
+            throw refusal("runs an application on it. Stop that process, or choose another directory");
+        }
+        if (ownership != null && !ownership.transactions().drain(HAND_OVER_TIMEOUT)) {
+            throw refusal("has an open transaction. Try again when it has committed");
+        }
+        LOG.info("handing the log in {} over to an application in another process", directory);
+        release();
+    }
+
+    private InvalidConfigurationException refusal(String reason) {
+        return new InvalidConfigurationException("directory " + directory + " is in use by process "
+                + ProcessHandle.current().pid() + ", which " + reason);
+    }
+
+    private void release() {
+        Ownership owned = ownership;
+        ownership = null;
+        if (owned != null) {
+            owned.close();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        release();
+    }
+}

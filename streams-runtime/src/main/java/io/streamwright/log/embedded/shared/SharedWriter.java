@@ -1,0 +1,117 @@
+package io.streamwright.log.embedded.shared;
+
+import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.embedded.protocol.ProducerIdentity;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes directly to the log while this process owns it, and through a {@link SpoolingWriter} from then on. The switch
+ * happens between transactions, because a handover waits for direct ones.
+ *
+ * <p>For use by one thread at a time.
+ */
+final class SharedWriter implements TransactionalWriter {
+    private final SpoolingWriter spooling;
+    private final Optional<Gate> transactions;
+    private final Consumer<TransactionalWriter> onClose;
+
+    // Atomic: the log's thread clears it when the transaction ends.
+    private final AtomicBoolean inGate = new AtomicBoolean();
+
+    private TransactionalWriter delegate;
+
+    SharedWriter(
+            Optional<Ownership> ownership,
+            ProducerIdentity producer,
+            SpoolingWriter spooling,
+            Consumer<TransactionalWriter> onClose) {
+        this.spooling = spooling;
+        this.transactions = ownership.map(Ownership::transactions);
+        this.onClose = onClose;
+        this.delegate = ownership
+                .map(owned -> owned.log().writer(spooling.transactionalId(), producer))
+                .orElse(spooling);
+    }
+
+    @Override
+    public String transactionalId() {
+        return delegate.transactionalId();
+    }
+
+    @Override
+    public void begin() {
+        delegate.begin();
+        if (delegate == spooling) {
+            return;
+        }
+        if (transactions.orElseThrow().enter()) {
+            inGate.set(true);
+        } else {
+            delegate.close();
+            delegate = spooling;
+            delegate.begin();
+        }
+    }
+
+    @Override
+    public void append(
+            TopicPartition partition,
+            long timestamp,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            Header[] headers) {
+        delegate.append(partition, timestamp, key, value, headers);
+    }
+
+    @Override
+    public void addOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, GroupMembership membership) {
+        delegate.addOffsets(offsets, membership);
+    }
+
+    @Override
+    public CompletableFuture<CommitResult> commit() {
+        return leavingGate(delegate.commit());
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> abort() {
+        return this.<@Nullable Void>leavingGate(delegate.abort());
+    }
+
+    /** Returns a separate future, because a dependent one would wrap the log's exception. */
+    private <T extends @Nullable Object> CompletableFuture<T> leavingGate(CompletableFuture<T> ending) {
+        CompletableFuture<T> ended = new CompletableFuture<>();
+        var unused = ending.whenComplete((result, failure) -> {
+            if (failure == null) {
+                leaveGate();
+                ended.complete(result);
+            } else {
+                ended.completeExceptionally(failure);
+            }
+        });
+        return ended;
+    }
+
+    private void leaveGate() {
+        if (inGate.getAndSet(false)) {
+            transactions.orElseThrow().leave();
+        }
+    }
+
+    @Override
+    public void close() {
+        delegate.close();
+        leaveGate();
+        onClose.accept(this);
+    }
+}

@@ -1,0 +1,42 @@
+package io.streamwright.log.embedded.socket;
+
+import com.google.common.collect.Comparators;
+import io.streamwright.log.ReaderOptions;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A request for committed records. It carries the reader's whole state, so it can be repeated on a new connection.
+ *
+ * @param topicIds the topics to which the positions belong, to detect a recreated topic
+ */
+public record Fetch(
+        Map<TopicPartition, Long> positions, Map<String, Uuid> topicIds, ReaderOptions options, Duration maxWait) {
+    /** Closing a log waits for the fetches in progress, so a longer poll takes several. */
+    private static final Duration LONGEST_WAIT = Duration.ofMillis(200);
+
+    /** Keeps responses small, because the server holds one for as long as its client does not read. */
+    private static final ReaderOptions SOCKET_LIMITS = new ReaderOptions(1_000, 64 << 10);
+
+    static final Codec<Fetch> CODEC = new Codec<>(
+            (out, fetch) -> {
+                LogCodecs.OFFSETS.write(out, fetch.positions);
+                LogCodecs.IDS.write(out, fetch.topicIds);
+                out.writeInt(fetch.options.maxPollRecords());
+                out.writeInt(fetch.options.maxPollBytes());
+                out.writeLong(fetch.maxWait.toNanos());
+            },
+            in -> new Fetch(
+                    LogCodecs.OFFSETS.read(in),
+                    LogCodecs.IDS.read(in),
+                    new ReaderOptions(
+                            Math.min(in.readInt(), SOCKET_LIMITS.maxPollRecords()),
+                            Math.min(in.readInt(), SOCKET_LIMITS.maxPollBytes())),
+                    Duration.ofNanos(in.readLong())));
+
+    public Fetch {
+        maxWait = Comparators.min(maxWait, LONGEST_WAIT);
+    }
+}

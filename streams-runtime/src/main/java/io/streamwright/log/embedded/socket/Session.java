@@ -1,0 +1,154 @@
+package io.streamwright.log.embedded.socket;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.streamwright.log.CommitResult;
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.log.embedded.protocol.ProducerIdentity;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one connection in the process that owns the log: at most one reader and one writer.
+ *
+ * <p>Confined to the connection's thread, except for {@link #wakeup}.
+ */
+public final class Session implements AutoCloseable {
+    private static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(1);
+
+    private final ServedLog log;
+    private final LogClient client;
+    private final Runnable handOver;
+
+    // Volatile: read by wakeup().
+    private volatile @Nullable LogReader reader;
+    private @Nullable TransactionalWriter writer;
+    private boolean abortOnClose;
+
+    /** Creates a session in which {@link Request#HAND_OVER} runs {@code handOver}. */
+    public Session(ServedLog log, Runnable handOver) {
+        this.log = log;
+        this.client = log.client(() -> {});
+        this.handOver = handOver;
+    }
+
+    LogTopics topics() {
+        return client.topics();
+    }
+
+    List<FetchedRecords> fetch(Fetch fetch) {
+        LogReader open = reader;
+        if (open == null) {
+            open = client.openReader(fetch.options());
+            reader = open;
+        }
+        if (!open.assignment().equals(fetch.positions().keySet())) {
+            if (!topics().topicIds(fetch.topicIds().keySet()).equals(fetch.topicIds())) {
+                throw new UnknownTopicOrPartitionException("a topic of "
+                        + fetch.topicIds().keySet() + " was deleted and recreated while it was being read");
+            }
+            open.assign(fetch.positions().keySet());
+        }
+        fetch.positions().forEach(open::seek);
+        return open.poll(fetch.maxWait());
+    }
+
+    /** Ends the wait of a fetch. */
+    public void wakeup() {
+        LogReader open = reader;
+        if (open != null) {
+            open.wakeup();
+        }
+    }
+
+    ProducerIdentity initProducer(WriterOptions options) {
+        return log.initProducer(options);
+    }
+
+    /** Opens the session's writer, and returns the epoch of the producer's last transaction if it committed. */
+    OptionalLong resumeProducer(WriterOptions options, ProducerIdentity known) {
+        closeWriter();
+        writer = log.writer(options.transactionalId(), log.resumeProducer(options, known));
+        return log.committedEpoch(options.transactionalId());
+    }
+
+    /** Begins a transaction and returns its epoch. */
+    long begin() {
+        writer().begin();
+        abortOnClose = true;
+        return log.currentEpoch(writer().transactionalId());
+    }
+
+    void append(byte[] chunk) {
+        RecordSpool.appendChunk(chunk, writer());
+    }
+
+    void addOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, GroupMembership membership) {
+        writer().addOffsets(offsets, membership);
+    }
+
+    CommitResult commit() {
+        CompletableFuture<CommitResult> commit = writer().commit();
+        try {
+            return Uninterruptibles.getUninterruptibly(commit, COMMIT_TIMEOUT);
+        } catch (ExecutionException failure) {
+            throw failure.getCause() instanceof KafkaException cause ? cause : new KafkaException(failure);
+        } catch (TimeoutException late) {
+            throw new org.apache.kafka.common.errors.TimeoutException(
+                    "the commit did not complete within " + COMMIT_TIMEOUT.toSeconds() + " s; its outcome is unknown",
+                    late);
+        } finally {
+            abortOnClose = commit.isCompletedExceptionally();
+        }
+    }
+
+    private TransactionalWriter writer() {
+        if (writer == null) {
+            throw new InvalidRequestException("this connection has no producer");
+        }
+        return writer;
+    }
+
+    void handOver() {
+        handOver.run();
+    }
+
+    /** Aborts an open transaction, so that a client that died does not hold up readers. */
+    @Override
+    public void close() {
+        LogReader open = reader;
+        if (open != null) {
+            open.close();
+        }
+        closeWriter();
+        client.close();
+    }
+
+    private void closeWriter() {
+        if (writer != null) {
+            if (abortOnClose) {
+                // If this fails, the transaction is aborted when its producer resumes, it times out or the log reopens.
+                var unused = writer.abort();
+            }
+            writer.close();
+            writer = null;
+            abortOnClose = false;
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.streamwright.log.embedded;
+
+import static io.streamwright.log.embedded.TextTopic.commit;
+import static io.streamwright.log.embedded.TextTopic.reader;
+import static io.streamwright.log.embedded.TextTopic.values;
+import static io.streamwright.log.embedded.TextTopic.writer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.streamwright.log.LogClient;
+import io.streamwright.log.TopicReader;
+import io.streamwright.log.TopicWriter;
+import io.streamwright.log.embedded.shared.SharedDirectory;
+import io.streamwright.log.embedded.socket.ServedLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each {@link SharedDirectory} here stands for a process: they share only the lock and the socket. */
+@Timeout(60)
+final class ChangingOwnerTest {
+    @TempDir
+    Path directory;
+
+    private ServedLog openLog() {
+        return DirectoryLog.open(directory, EmbeddedLogSettings.DEFAULT);
+    }
+
+    private LogClient tool() {
+        SharedDirectory process = new SharedDirectory(directory);
+        LogClient client = process.client(this::openLog, process::close);
+        client.topics().createIfMissing(TextTopic.SPEC);
+        return client;
+    }
+
+    private LogClient application() {
+        SharedDirectory process = new SharedDirectory(directory);
+        return process.pinnedClient(this::openLog, process::close);
+    }
+
+    @Test
+    void applicationStartsAndStops_readerAndWriterContinue() {
+        try (LogClient tool = tool()) {
+            TopicWriter<String, String> writer = writer(tool, "w");
+            TopicReader<String, String> reader = reader(tool);
+            commit(writer, "before");
+            assertThat(values(reader)).containsExactly("before");
+            try (LogClient application = application()) {
+                commit(writer, "during");
+                assertThat(values(reader(application))).containsExactly("before", "during");
+                assertThat(values(reader)).containsExactly("during");
+                writer.write(null, "across");
+            }
+            writer.commit();
+            assertThat(values(reader)).containsExactly("across");
+        }
+    }
+
+    @Test
+    void applicationStartsDuringATransaction_waitsForTheCommit() throws Exception {
+        try (LogClient tool = tool()) {
+            TopicWriter<String, String> writer = writer(tool, "w");
+            writer.write(null, "open");
+            CompletableFuture<LogClient> starting = CompletableFuture.supplyAsync(this::application);
+            await().until(() -> Thread.getAllStackTraces().values().stream()
+                    .flatMap(Stream::of)
+                    .anyMatch(frame -> frame.getMethodName().equals("handOver")));
+
+            writer.commit();
+
+            try (LogClient application = starting.get()) {
+                assertThat(values(reader(application))).containsExactly("open");
+            }
+        }
+    }
+
+    @Test
+    void secondApplication_isRefused() {
+        try (LogClient application = application();
+                LogClient tool = tool()) {
+            assertThatThrownBy(this::application)
+                    .isInstanceOf(InvalidConfigurationException.class)
+                    .hasMessageContainingAll("in use by process", "runs an application");
+            assertThatThrownBy(() -> tool.join("group")).hasMessageContaining("runs an application");
+        }
+    }
+
+    @Test
+    void pathLongerThanASocketAddress_works_andOnlyItsUserHasAccess() throws IOException {
+        directory = directory.resolve("long ".repeat(40)).resolve("x".repeat(200));
+        try (LogClient application = application();
+                LogClient tool = tool()) {
+            assertThat(application.topics().names()).containsExactly("text");
+            assertThat(Files.getPosixFilePermissions(directory.resolve("socket")))
+                    .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        }
+        assertThat(directory.resolve("socket")).isEmptyDirectory();
+    }
+
+    @Test
+    void transactionOfThePreviousOwner_holdsUpNoReader() {
+        try (LogClient tool = tool()) {
+            TopicWriter<String, String> abandoned = writer(tool, "abandoned");
+            abandoned.write(null, "x".repeat(100_000));
+            abandoned.write(null, "sends the first batch");
+            commit(writer(tool, "other"), "visible");
+            assertThat(values(reader(tool))).isEmpty();
+        }
+        try (LogClient tool = tool()) {
+            assertThat(values(reader(tool))).containsExactly("visible");
+        }
+    }
+
+    @Test
+    void topicRecreatedByTheNextOwner_isNotReadAtOldPositions() {
+        try (LogClient tool = tool()) {
+            TopicReader<String, String> reader = reader(tool);
+            try (LogClient application = application()) {
+                application.topics().delete("text");
+                application.topics().create(TextTopic.SPEC);
+
+                assertThatThrownBy(() -> reader.poll(Duration.ZERO)).hasMessageContaining("deleted and recreated");
+            }
+        }
+    }
+
+    @Test
+    void unreadRecordsDeleted_readerReportsItOnceAndContinues() {
+        try (LogClient application = application();
+                LogClient tool = tool()) {
+            TopicReader<String, String> reader = reader(tool);
+            commit(writer(tool, "w"), "deleted");
+            tool.topics().deleteRecordsBefore(tool.topics().stableOffsets(List.of(TextTopic.PARTITION)));
+            commit(writer(tool, "w"), "kept");
+
+            assertThatThrownBy(() -> values(reader)).isInstanceOf(OffsetOutOfRangeException.class);
+            assertThat(values(reader)).containsExactly("kept");
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.streamwright.log.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.MemberOptions;
+import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.log.embedded.shared.SharedDirectory;
+import java.lang.reflect.Method;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The contract with readers and admin calls behind the socket. {@link SocketWriterTest} covers its writers. */
+final class SocketLogContractTest extends SharedLogContractTest {
+    @Override
+    protected LogClient open() {
+        LogClient owner = super.open();
+        LogClient remote = new SharedDirectory(directory).client(this::openLog, owner::close);
+        return new LogClient() {
+            @Override
+            public LogTopics topics() {
+                return remote.topics();
+            }
+
+            @Override
+            public LogReader openReader(ReaderOptions options) {
+                return remote.openReader(options);
+            }
+
+            @Override
+            public TransactionalWriter openWriter(WriterOptions options) {
+                return owner.openWriter(options);
+            }
+
+            @Override
+            public GroupMembership join(MemberOptions options) {
+                return owner.join(options);
+            }
+
+            @Override
+            public void close() {
+                remote.close();
+            }
+        };
+    }
+
+    @Override
+    public boolean waitsInPoll(Thread thread) {
+        return Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("select"));
+    }
+
+    @Test
+    void everyAdminOperationOfTheEmbeddedLog_isForwarded() throws NoSuchMethodException {
+        for (Method method : LogTopics.class.getMethods()) {
+            assertThat(log().topics()
+                            .getClass()
+                            .getMethod(method.getName(), method.getParameterTypes())
+                            .isDefault())
+                    .as(method.getName())
+                    .isEqualTo(EmbeddedTopics.class
+                            .getMethod(method.getName(), method.getParameterTypes())
+                            .isDefault());
+        }
+    }
+}
