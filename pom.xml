@@ -21,6 +21,7 @@
     <modules>
         <module>streams-api</module>
         <module>streams-runtime</module>
+        <module>streams-runtime/cli</module>
         <module>examples</module>
     </modules>
 

@@ -52,7 +52,8 @@ final class PackageMap {
             runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time
             reset         : . errors loop log runtime
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
-            examples      : PUBLIC log runtime reset testing
+            cli           : PUBLIC log log.embedded reset
+            examples      : PUBLIC log runtime reset testing cli
             """;
 
     private static final Map<String, Set<String>> MAY_USE = parse();

@@ -1,0 +1,98 @@
+package io.streamwright.cli;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
+import io.streamwright.StreamsConfig;
+import io.streamwright.cli.launch.Explanation;
+import io.streamwright.cli.launch.UsageException;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigException;
+import picocli.CommandLine.Option;
+
+/** The options that select a log. */
+final class LogOptions {
+    private static final String ADDRESS_VARIABLE = "STREAMWRIGHT_BOOTSTRAP_SERVER";
+    private static final String EMBEDDED = "embedded:";
+
+    @Option(
+            names = {"-b", "--bootstrap-server"},
+            paramLabel = "ADDRESS",
+            description = "embedded:DIR, or HOST:PORT of Kafka (default: $" + ADDRESS_VARIABLE + ").")
+    Optional<String> address = Optional.empty();
+
+    @Option(
+            names = {"--config-file", "--command-config"},
+            paramLabel = "FILE",
+            description = "A properties file, such as the application's. Options override it.")
+    Optional<Path> configFile = Optional.empty();
+
+    private final Supplier<Properties> settings = Suppliers.memoize(this::load);
+
+    /** Returns the settings of the file, with the address if one was given. */
+    Properties settings() {
+        return settings.get();
+    }
+
+    private Properties load() {
+        Properties loaded = new Properties();
+        configFile.ifPresent(file -> {
+            try {
+                loaded.load(new StringReader(CharMatcher.is('\uFEFF').trimLeadingFrom(Files.readString(file))));
+            } catch (IOException | IllegalArgumentException failure) {
+                throw new UsageException("cannot read --config-file " + file + ": " + Explanation.of(failure));
+            }
+        });
+        address.ifPresent(given -> loaded.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, given));
+        return loaded;
+    }
+
+    String address() {
+        String found = settings().getProperty(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, System.getenv(ADDRESS_VARIABLE));
+        if (found == null) {
+            throw new UsageException("specify --bootstrap-server embedded:DIR or --bootstrap-server HOST:PORT");
+        }
+        return found.strip();
+    }
+
+    /** Returns the directory, for a command that needs an embedded log. */
+    Path directory() {
+        if (!address().startsWith(EMBEDDED)) {
+            throw new UsageException("this command needs an address of the form embedded:DIR, not " + address());
+        }
+        return Path.of(address().substring(EMBEDDED.length()));
+    }
+
+    boolean isMissing() {
+        return address().startsWith(EMBEDDED) && !Logs.mayExist(address());
+    }
+
+    /** Opens an existing log, so that a mistyped path does not create one. */
+    LogClient open() {
+        if (isMissing()) {
+            throw new UsageException("there is no log in " + directory().toAbsolutePath()
+                    + "; check the path, or create one with 'topics create'");
+        }
+        return openOrCreate();
+    }
+
+    LogClient openOrCreate() {
+        Map<String, String> config = new HashMap<>(Maps.fromProperties(settings()));
+        config.remove(StreamsConfig.APPLICATION_ID_CONFIG); // it would claim the directory, as an application does
+        try {
+            return Logs.open(address(), config);
+        } catch (ConfigException invalid) {
+            throw new UsageException(Explanation.of(invalid));
+        }
+    }
+}

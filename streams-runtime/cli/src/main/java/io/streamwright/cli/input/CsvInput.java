@@ -1,0 +1,104 @@
+package io.streamwright.cli.input;
+
+import com.google.common.base.Ascii;
+import io.streamwright.cli.launch.UsageException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.apache.commons.csv.CSVException;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+
+/** Reads the rows of a CSV file, skipping title rows, blank rows and repeated headers. */
+public final class CsvInput {
+    static final String BAD_QUOTES = "a quoted field is not closed, or is followed by other text";
+
+    private static final int MAX_TITLE_LINES = 30;
+    private static final Pattern EXCEL_DELIMITER = Pattern.compile("sep=(.)");
+
+    private CsvInput() {}
+
+    /**
+     * Passes each row to the consumer, whose {@link IllegalArgumentException} is reported with file and line.
+     *
+     * @param required the columns by which the header is recognized; if there are none, the first row is the header
+     * @param delimiter detected if empty
+     * @throws UsageException if the input is malformed
+     */
+    public static void read(
+            TextInput text, List<String> required, Optional<Character> delimiter, Consumer<CsvHeader.Row> consumer)
+            throws IOException {
+        Optional<CsvHeader> header = findHeader(text, required, delimiter);
+        if (header.isEmpty()) {
+            return;
+        }
+        long headerLine = text.lineNumber();
+        List<String> names = header.get().names();
+        for (String name : names) {
+            if (!name.isEmpty() && names.indexOf(name) != names.lastIndexOf(name)) {
+                throw text.error("the header has column " + name + " twice");
+            }
+        }
+        try (CSVParser parser = header.get().format().parse(text.remaining())) {
+            text.setLineNumber(headerLine + 1);
+            for (CSVRecord record : parser) {
+                List<String> cells = record.toList();
+                cells.forEach(text::checkEncoding);
+                if (!isBlank(cells) && !(names.size() > 1 && cells.equals(names))) {
+                    consumer.accept(header.get().row(cells));
+                }
+                text.setLineNumber(headerLine + parser.getCurrentLineNumber() + 1);
+            }
+        } catch (IllegalArgumentException invalid) {
+            throw text.error(String.valueOf(invalid.getMessage()));
+        } catch (UncheckedIOException failure) {
+            throw failure.getCause() instanceof CSVException ? text.error(BAD_QUOTES) : failure;
+        }
+    }
+
+    /** Returns empty if the input has no rows at all. */
+    private static Optional<CsvHeader> findHeader(TextInput text, List<String> required, Optional<Character> delimiter)
+            throws IOException {
+        UsageException closest = null;
+        int fewestMissing = Integer.MAX_VALUE;
+        int candidates = 0;
+        for (String line = text.readLine(); line != null && candidates < MAX_TITLE_LINES; line = text.readLine()) {
+            Optional<CsvHeader> parsed = CsvHeader.parse(line, delimiter);
+            if (parsed.isEmpty() && required.isEmpty()) {
+                throw text.error(BAD_QUOTES);
+            }
+            CsvHeader header = parsed.orElse(CsvHeader.of(line));
+            if (isBlank(header.names())
+                    || isPaddedTitle(header.names())
+                    || EXCEL_DELIMITER.matcher(line).matches()) {
+                continue;
+            }
+            List<String> missing = header.missing(required);
+            if (missing.isEmpty()) {
+                return Optional.of(header);
+            }
+            candidates++;
+            if (missing.size() < fewestMissing) {
+                fewestMissing = missing.size();
+                closest = text.error("the header lacks " + String.join(", ", missing) + "; found "
+                        + Ascii.truncate(header.names().toString(), 200, "..."));
+            }
+        }
+        if (closest != null) {
+            throw closest;
+        }
+        return Optional.empty();
+    }
+
+    /** A spreadsheet saves a title with an empty cell for each further column. */
+    private static boolean isPaddedTitle(List<String> cells) {
+        return cells.size() > 2 && isBlank(cells.subList(1, cells.size()));
+    }
+
+    private static boolean isBlank(List<String> cells) {
+        return cells.stream().allMatch(String::isBlank);
+    }
+}
