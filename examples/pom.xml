@@ -19,6 +19,11 @@
             <artifactId>streams-runtime</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.streamwright</groupId>
+            <artifactId>streams-cli</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
             <groupId>com.google.guava</groupId>
             <artifactId>guava</artifactId>
         </dependency>

@@ -1,11 +1,16 @@
 package io.streamwright.examples;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.cli.launch.Explanation;
+import io.streamwright.cli.launch.UsageException;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 
 /**
@@ -23,38 +28,36 @@ public record DataDirectory(Path path, String logAddress, Path state) {
     }
 
     /**
-     * Returns the directory given by {@link Option#DATA}, creating it if necessary. The topics are on Kafka if {@link
-     * Option#BOOTSTRAP_SERVER} is given.
+     * Returns the directory given with {@code --data}, creating it if necessary.
      *
      * @param byDefault the default directory, relative to the project's {@code data} directory
      * @throws UsageException if the directory cannot be created or is not writable
      */
-    public static DataDirectory of(Arguments arguments, Console console, String byDefault) {
-        String text = arguments
-                .text(Option.DATA)
-                .orElseGet(
-                        () -> console.home().resolve("data").resolve(byDefault).toString());
+    public static DataDirectory create(Optional<Path> option, Console console, String byDefault) {
+        Path given = option.orElse(console.home().resolve("data").resolve(byDefault));
         try {
-            Path path = Path.of(text).toAbsolutePath().normalize();
+            Path path = given.toAbsolutePath().normalize();
             if (Files.exists(path) && !Files.isDirectory(path)) {
-                throw new UsageException("data directory " + text + " is a file; name a directory");
+                throw new UsageException("data directory " + given + " is a file; specify a directory");
             }
             Files.createDirectories(path);
             Files.delete(Files.createTempFile(path, "writable", ".tmp"));
-            return arguments
-                    .text(Option.BOOTSTRAP_SERVER)
-                    .map(servers -> onKafka(path, servers))
-                    .orElseGet(() -> new DataDirectory(path));
-        } catch (InvalidPathException | IOException e) {
-            throw new UsageException("data directory " + text + " cannot be written to ("
+            return new DataDirectory(path);
+        } catch (IOException e) {
+            throw new UsageException("data directory " + given + " cannot be written to ("
                     + (e instanceof AccessDeniedException ? "permission denied" : Explanation.of(e))
-                    + "); choose another with " + Option.DATA.usage());
+                    + "); choose another with --data DIR");
         }
     }
 
     /** Keeps the topics on brokers, and only the state in a directory. */
     public static DataDirectory onKafka(Path path, String servers) {
         return new DataDirectory(path, servers, path.resolve("state-of-kafka"));
+    }
+
+    /** Opens the log as an application does, so that a second job on an embedded log is refused before it writes. */
+    public LogClient openLog(String applicationId) {
+        return Logs.open(logAddress, Map.of(StreamsConfig.APPLICATION_ID_CONFIG, applicationId));
     }
 
     /** Returns an application configuration that uses this log and state directory. */

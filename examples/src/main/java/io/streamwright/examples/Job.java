@@ -1,28 +1,22 @@
 package io.streamwright.examples;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ExitCode;
 
-/** A subcommand of {@code examples/run}. */
-public interface Job {
+/** A picocli subcommand of {@code examples/run}. */
+public abstract class Job implements Callable<Integer> {
+    protected final Console console;
 
-    /** Returns the job's name on the command line. */
-    String name();
+    protected Job(Console console) {
+        this.console = console;
+    }
 
-    /** Returns a one-line summary for the job list. */
-    String summary();
+    /** Runs the job to completion, and returns whether all of its checks passed. */
+    protected abstract boolean run() throws IOException, InterruptedException;
 
-    /** Returns the description shown by {@code --help}. */
-    String description();
-
-    /** Returns the supported options other than {@link Option#VERBOSE} and {@link Option#HELP}. */
-    List<Option> options();
-
-    /**
-     * Runs the job to completion.
-     *
-     * @return whether all of the job's checks passed
-     * @throws UsageException if the arguments are invalid
-     */
-    boolean run(Arguments arguments, Console console) throws IOException, InterruptedException;
+    @Override
+    public final Integer call() throws IOException, InterruptedException {
+        return run() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
 }

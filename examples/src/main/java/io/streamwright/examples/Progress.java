@@ -3,6 +3,7 @@ package io.streamwright.examples;
 import io.streamwright.runtime.AppProgress;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Displays an application's progress: updates one line on a terminal, and otherwise prints a line every few seconds.
@@ -12,6 +13,8 @@ import java.util.Locale;
 public final class Progress {
     private static final Duration ON_TERMINAL = Duration.ofMillis(250);
     private static final Duration ELSEWHERE = Duration.ofSeconds(3);
+    private static final long MIN_RATE_COUNT = 1_000_000;
+    private static final double MIN_RATE_SECONDS = 2;
     private static final String CLEAR_LINE = "\r\033[K";
 
     private final Console console;
@@ -28,13 +31,15 @@ public final class Progress {
         this.shownNanos = startNanos;
     }
 
-    /** Creates a display that updates at the interval given by {@link Option#PROGRESS}. */
-    public static Progress of(Arguments arguments, Console console) {
-        Duration usual = console.terminal() ? ON_TERMINAL : ELSEWHERE;
-        long intervalMs = arguments
-                .number(Option.PROGRESS, 1, Duration.ofHours(1).toMillis())
-                .orElse(usual.toMillis());
-        return new Progress(console, Duration.ofMillis(intervalMs));
+    static Progress of(Optional<Duration> interval, Console console) {
+        return new Progress(console, interval.orElse(console.terminal() ? ON_TERMINAL : ELSEWHERE));
+    }
+
+    /** Formats a rate as a suffix for a summary; empty for a run that was mostly startup. */
+    public static String rate(long count, String unit, double seconds) {
+        return count < MIN_RATE_COUNT || seconds < MIN_RATE_SECONDS
+                ? ""
+                : String.format(Locale.ROOT, ": %,.0f %s/s", count / seconds, unit);
     }
 
     /** Returns the time between updates. */

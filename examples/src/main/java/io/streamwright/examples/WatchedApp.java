@@ -51,7 +51,8 @@ public final class WatchedApp implements AutoCloseable {
         }
     }
 
-    private void throwFailure() {
+    /** Throws a {@link StreamsException} if the application has failed. */
+    public void throwFailure() {
         app.failure().ifPresent(cause -> {
             throw new StreamsException("the application failed", cause);
         });

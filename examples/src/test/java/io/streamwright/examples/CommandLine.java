@@ -2,10 +2,12 @@ package io.streamwright.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.streamwright.cli.launch.StandardStreams;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.function.ToIntFunction;
 
 /** Runs command lines in this process. */
 public final class CommandLine {
@@ -13,17 +15,21 @@ public final class CommandLine {
 
     /** Runs {@code examples/run words} in a project whose directory is {@code home}. */
     public static Outcome run(Path home, String... words) {
-        return run(home, List.of(), words);
+        return pipe("", home, words);
     }
 
-    /** Runs the same with these jobs instead of the real ones. */
-    static Outcome run(Path home, List<Job> jobs, String... words) {
+    /** Runs the same with text on standard input. */
+    public static Outcome pipe(String input, Path home, String... words) {
+        return capture(input, streams -> Main.run(new Console(home, false, true, streams), words));
+    }
+
+    static Outcome capture(String input, ToIntFunction<StandardStreams> command) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Console console =
-                new Console(home, false, new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8));
-        Main main = jobs.isEmpty() ? Main.ofAllJobs(console) : new Main(jobs, console);
-        int exitCode = main.run(List.of(words));
+        int exitCode = command.applyAsInt(new StandardStreams(
+                new ByteArrayInputStream(input.getBytes(UTF_8)),
+                new PrintStream(out, true, UTF_8),
+                new PrintStream(err, true, UTF_8)));
         return new Outcome(exitCode, out.toString(UTF_8), err.toString(UTF_8));
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsConfig;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +32,7 @@ final class DataDirectoryTest {
     }
 
     private static DataDirectory of(String... words) {
-        Arguments arguments = Arguments.parse(List.of(words), List.of(Option.DATA, Option.BOOTSTRAP_SERVER));
-        return DataDirectory.of(arguments, Console.ofProcess(), "unused");
+        return picocli.CommandLine.populateCommand(new AppOptions(), words)
+                .dataDirectory(Console.ofProcess(), "unused");
     }
 }

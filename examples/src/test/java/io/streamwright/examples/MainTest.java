@@ -3,6 +3,7 @@ package io.streamwright.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.streamwright.cli.launch.Launcher;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.examples.CommandLine.Outcome;
@@ -10,11 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Command;
 
 final class MainTest {
     @TempDir
@@ -24,25 +25,26 @@ final class MainTest {
     void noJob_listsTheJobsOneLineEach() {
         Outcome outcome = CommandLine.run(home);
         assertThat(outcome.exitCode()).isZero();
-        assertThat(outcome.out().lines()).hasSize(9);
+
         assertThat(outcome.out())
                 .contains(
-                        "word-count    counts",
-                        "ledger        books",
-                        "chaos         kills",
-                        "handlers      fails",
-                        "dead-letters  puts",
-                        "quakes        finds",
-                        "flights       compares",
-                        "broker        runs",
-                        "reset         lets");
+                        "word-count    Counts",
+                        "ledger        Processes",
+                        "chaos         Kills",
+                        "handlers      Injects",
+                        "dead-letters  Sends",
+                        "quakes        Aggregates",
+                        "flights       Compares",
+                        "broker        Runs",
+                        "reset         Resets");
     }
 
     @Test
-    void unknownJob_isNamedWithTheKnownOnes() {
-        assertUsage(
-                CommandLine.run(home, "wordcount"),
-                "unknown job 'wordcount'; the jobs are word-count, ledger, chaos, handlers, dead-letters, quakes, flights, broker, reset");
+    void mistypedJob_getsASuggestion() {
+        Outcome outcome = CommandLine.run(home, "wordcount");
+
+        assertThat(outcome.err()).contains("unknown command 'wordcount'", "ledger, chaos", "Did you mean word-count?");
+        assertThat(outcome.exitCode()).isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -50,7 +52,7 @@ final class MainTest {
     void help_explainsEveryOption(String job) {
         Outcome outcome = CommandLine.run(home, job, "--help");
         assertThat(outcome.exitCode()).isZero();
-        assertThat(outcome.out()).contains("usage: examples/run " + job, "--data DIR", "--workers N", "--help");
+        assertThat(outcome.out()).contains("Usage: examples/run " + job, "--data=DIR", "--workers=N", "--help");
         assertThat(outcome.err()).isEmpty();
     }
 
@@ -70,7 +72,7 @@ final class MainTest {
     void unknownOption_isNamed(String job) {
         Outcome outcome = CommandLine.run(home, job, "--colour", "red");
         assertThat(outcome.exitCode()).isEqualTo(2);
-        assertThat(outcome.err()).startsWith(job + ": unknown option --colour; the options are ");
+        assertThat(outcome.err()).startsWith(job + ": Unknown option").contains("--colour", "--help");
     }
 
     @ParameterizedTest
@@ -89,7 +91,7 @@ final class MainTest {
         Path file = Files.writeString(home.resolve("file"), "text");
         assertUsage(
                 CommandLine.run(home, "ledger", "--data", file.toString()),
-                "ledger: data directory " + file + " is a file; name a directory");
+                "ledger: data directory " + file + " is a file; specify a directory");
     }
 
     @Test
@@ -116,27 +118,28 @@ final class MainTest {
 
     @Test
     void failingJob_isExplainedInOneMessageWithAllCauses() {
-        Job job = new FailingJob(new StreamsException("task 0_1 failed", new IllegalStateException("disk\nis full")));
-        Outcome outcome = CommandLine.run(home, List.of(job), "failing");
+        FailingJob job =
+                new FailingJob(new StreamsException("task 0_1 failed", new IllegalStateException("disk\nis full")));
+        Outcome outcome = job.launch();
         assertThat(outcome.exitCode()).isEqualTo(1);
         assertThat(outcome.err().lines())
                 .containsExactly(
                         "failing failed: task 0_1 failed: IllegalStateException: disk; is full",
-                        "(--verbose shows where in the code)");
+                        "(--verbose shows the stack trace)");
     }
 
     @Test
     void malformedTopology_isExplainedInOneMessage() {
-        Job job = new FailingJob(new TopologyException("processor debit has an unknown parent: requests"));
-        Outcome outcome = CommandLine.run(home, List.of(job), "failing");
+        FailingJob job = new FailingJob(new TopologyException("processor debit has an unknown parent: requests"));
+        Outcome outcome = job.launch();
         assertThat(outcome.exitCode()).isEqualTo(1);
         assertThat(outcome.err()).contains("processor debit has an unknown parent: requests");
     }
 
     @Test
     void failingJobWithVerbose_showsTheStackTraceBehindTheMessage() {
-        Job job = new FailingJob(new IllegalStateException("broken"));
-        Outcome outcome = CommandLine.run(home, List.of(job), "failing", "--verbose");
+        FailingJob job = new FailingJob(new IllegalStateException("broken"));
+        Outcome outcome = job.launch("--verbose");
         assertThat(outcome.exitCode()).isEqualTo(1);
         assertThat(outcome.err())
                 .startsWith("failing failed: IllegalStateException: broken")
@@ -149,29 +152,14 @@ final class MainTest {
     }
 
     /** Fails as it is told to. */
-    private record FailingJob(RuntimeException failure) implements Job {
-        @Override
-        public String name() {
-            return "failing";
+    @Command(name = "failing")
+    private record FailingJob(RuntimeException failure) implements Runnable {
+        Outcome launch(String... args) {
+            return CommandLine.capture("", streams -> Launcher.run(new picocli.CommandLine(this), streams, args));
         }
 
         @Override
-        public String summary() {
-            return "fails";
-        }
-
-        @Override
-        public String description() {
-            return "It fails.";
-        }
-
-        @Override
-        public List<Option> options() {
-            return List.of();
-        }
-
-        @Override
-        public boolean run(Arguments arguments, Console console) {
+        public void run() {
             throw failure;
         }
     }

@@ -34,9 +34,7 @@ final class RunScriptTest {
     @Test
     void unknownJob_endsWithExitCodeTwo() throws Exception {
         Ended ended = run("nothing");
-        assertThat(ended.output.lines())
-                .containsExactly(
-                        "unknown job 'nothing'; the jobs are word-count, ledger, chaos, handlers, dead-letters, quakes, flights, broker, reset");
+        assertThat(ended.output).startsWith("unknown command 'nothing'; the commands are word-count, ledger, chaos");
         assertThat(ended.exitCode).isEqualTo(2);
     }
 
@@ -55,9 +53,9 @@ final class RunScriptTest {
 
     @Test
     void secondProcessOnADirectory_isToldSo() throws Exception {
-        // given a log that this process has open
+        // given a log that an application in this process has open
         Path data = directory.resolve("data");
-        try (LogClient log = Logs.open("embedded:" + data.resolve("log"), Map.of())) {
+        try (LogClient log = Logs.open("embedded:" + data.resolve("log"), Map.of("application.id", "ledger"))) {
             assertThat(log.topics().names()).isEmpty();
             // when another process wants it
             Ended ended = run("ledger", "--data", data.toString());

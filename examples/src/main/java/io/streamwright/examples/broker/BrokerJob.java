@@ -1,54 +1,43 @@
 package io.streamwright.examples.broker;
 
-import io.streamwright.examples.Arguments;
+import io.streamwright.cli.launch.Between;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.Job;
-import io.streamwright.examples.Option;
 import io.streamwright.examples.StopSignal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Runs a local Kafka broker until the user stops it. */
-public final class BrokerJob implements Job {
-    static final Option PORT = Option.value("--port", "N", "where it listens, on 127.0.0.1 only (default: 9092)");
+@Command(name = "broker", header = "Runs a local Kafka broker for the other jobs.", description = """
+                Starts a single broker without security, until Ctrl-C. Use it with --bootstrap-server 127.0.0.1:9092.
+                Its topics persist until the data directory is deleted.
+                """)
+public final class BrokerJob extends Job {
 
-    private static final Option DATA = Option.value(
-            Option.DATA.name(), "DIR", "where its data is kept from run to run (default: data/broker in the project)");
-
-    private static final long DEFAULT_PORT = 9092;
-    private static final long MAX_PORT = 65_535;
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
-    @Override
-    public String name() {
-        return "broker";
+    @Option(names = "--port", paramLabel = "N", description = "The port, on 127.0.0.1 only (default: 9092).")
+    @Between(max = 65_535)
+    int port = 9092;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "The broker's directory (default: data/broker in the project).")
+    Optional<Path> data = Optional.empty();
+
+    public BrokerJob(Console console) {
+        super(console);
     }
 
     @Override
-    public String summary() {
-        return "runs a broker of Apache Kafka on this machine, for the other jobs to try";
-    }
-
-    @Override
-    public String description() {
-        return """
-                One broker with its controller, in a process of its own, without security and for this machine only. Other
-                jobs keep their topics there with --bootstrap-server 127.0.0.1:9092, and so do programs of yours.
-                It runs until Ctrl-C. Its topics are there again the next time; delete the directory to be rid of them.""";
-    }
-
-    @Override
-    public List<Option> options() {
-        return List.of(PORT, DATA);
-    }
-
-    @Override
-    public boolean run(Arguments arguments, Console console) throws IOException, InterruptedException {
-        int port = (int) arguments.number(PORT, 1, MAX_PORT).orElse(DEFAULT_PORT);
-        Path directory = DataDirectory.of(arguments, console, name()).path();
+    protected boolean run() throws IOException, InterruptedException {
+        Path directory = DataDirectory.create(data, console, "broker").path();
         try (StopSignal stop = StopSignal.ofProcess();
                 LocalBroker broker = LocalBroker.start(directory, port)) {
             console.say("a broker of Apache Kafka runs at %s; its data is in %s", broker.address(), directory);

@@ -2,8 +2,7 @@ package io.streamwright.examples.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.streamwright.examples.Option;
-import io.streamwright.examples.UsageException;
+import io.streamwright.cli.launch.UsageException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import java.io.IOException;
@@ -85,8 +84,7 @@ public final class LocalBroker implements AutoCloseable {
                 FileLock lock = file.tryLock()) {
             if (lock == null) {
                 throw new UsageException("data directory " + directory
-                        + " is in use by a broker that runs; use that one, stop it, or choose another directory with "
-                        + Option.DATA.name());
+                        + " is in use by a broker that is running; use that one, stop it, or choose another --data");
             }
         }
     }
@@ -98,9 +96,7 @@ public final class LocalBroker implements AutoCloseable {
         try (ServerSocket socket = new ServerSocket(wanted, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         } catch (BindException e) {
-            throw new UsageException(
-                    "port " + wanted + " is in use, perhaps by a broker that runs already; choose another with "
-                            + BrokerJob.PORT.name());
+            throw new UsageException("port " + wanted + " is in use, perhaps by another broker; choose another --port");
         }
     }
 

@@ -2,7 +2,6 @@ package io.streamwright.examples.chaos;
 
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
-import io.streamwright.examples.Option;
 import io.streamwright.examples.ledger.CommittedRecords;
 import io.streamwright.examples.ledger.LedgerJob;
 import io.streamwright.log.LogClient;
@@ -25,7 +24,7 @@ record EmbeddedBooks(DataDirectory data) implements Books {
 
     @Override
     public List<String> optionsOf(int number) {
-        return List.of(Option.DATA.name(), data.path().toString());
+        return List.of("--data", data.path().toString());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.streamwright.examples.chaos;
 
 import io.streamwright.examples.Console;
-import io.streamwright.examples.Option;
 import io.streamwright.examples.broker.LocalBroker;
 import io.streamwright.examples.ledger.LedgerJob;
 import io.streamwright.log.LogClient;
@@ -55,12 +54,9 @@ final class KafkaBooks implements Books {
     @Override
     public List<String> optionsOf(int number) {
         List<String> options = new ArrayList<>(List.of(
-                Option.DATA.name(),
-                directory.resolve("ledger-" + (number + 1)).toString(),
-                Option.BOOTSTRAP_SERVER.name(),
-                address));
+                "--data", directory.resolve("ledger-" + (number + 1)).toString(), "--bootstrap-server", address));
         if (number > 0) {
-            options.add(LedgerJob.JOIN.name());
+            options.add("--join");
         }
         return options;
     }

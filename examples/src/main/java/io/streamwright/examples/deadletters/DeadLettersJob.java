@@ -1,21 +1,19 @@
 package io.streamwright.examples.deadletters;
 
-import io.streamwright.examples.Arguments;
+import io.streamwright.cli.launch.Launcher;
+import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
+import io.streamwright.examples.CsvFileOption;
 import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.LineFile;
-import io.streamwright.examples.Log;
-import io.streamwright.examples.Option;
 import io.streamwright.examples.Progress;
-import io.streamwright.examples.Topics;
 import io.streamwright.examples.WatchedApp;
 import io.streamwright.examples.quakes.Quake;
+import io.streamwright.examples.quakes.QuakeLines;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,60 +24,47 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.DoubleDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Processes a file of earthquakes, sending malformed lines to a dead letter topic. */
-public final class DeadLettersJob implements Job {
-    static final Option INPUT =
-            Option.value("--input", "FILE", "file of earthquakes (default: examples/data/earthquakes.csv)");
+@Command(
+        name = "dead-letters",
+        header = "Sends malformed lines to a dead letter topic and processes the rest.",
+        description = """
+                Copies a file of earthquakes to the topic 'quake-lines'. Lines that are malformed or out of range go to
+                'quake-dead-letters' with their offset and the cause, in the same transaction as the results on 'quakes'
+                and 'strongest-quakes'. The exit code is 1 if a line is lost or duplicated. See docs/errors.md.
+                A second run reads only the rows that were appended to the file, even if the first was killed.
+                """)
+public final class DeadLettersJob extends Job {
 
     private static final int TOP = 5;
     private static final int MOST_SHOWN = 20;
     private static final int LINE_WIDTH = 60;
 
-    @Override
-    public String name() {
-        return "dead-letters";
+    @Mixin
+    CsvFileOption input = new CsvFileOption(console, "earthquakes.csv");
+
+    @Mixin
+    AppOptions options = new AppOptions();
+
+    public DeadLettersJob(Console console) {
+        super(console);
     }
 
     @Override
-    public String summary() {
-        return "puts malformed lines of a file aside, each with the reason, and processes the rest";
-    }
-
-    @Override
-    public String description() {
-        return """
-                Lines of the file go to the topic 'quake-lines'. Those that no earthquake can be read from, and those that
-                tell of one that cannot be, are dropped by the handlers of the library, with a record each on the topic
-                'quake-dead-letters', in the same transaction: the line, where it stood, and what is wrong with it. The
-                others come out on 'quakes', and the strongest of each region on 'strongest-quakes'.
-                At the end every line must be on 'quakes' or among the dead letters, once: exit code 1 if not.
-                Run again it reads lines that were added to the file only. It may be killed at any time.
-                Add a line to the file and see what becomes of it; docs/errors.md explains the settings.""";
-    }
-
-    @Override
-    public List<Option> options() {
-        return List.of(INPUT, Option.DATA, Option.BOOTSTRAP_SERVER, Option.PARTITIONS, Option.WORKERS, Option.PROGRESS);
-    }
-
-    @Override
-    public boolean run(Arguments arguments, Console console) throws IOException, InterruptedException {
-        Log.expectDroppedRecords(arguments.has(Option.VERBOSE));
-        LineFile file = LineFile.read(
-                arguments
-                        .text(INPUT)
-                        .map(Path::of)
-                        .orElse(console.home()
-                                .resolve("examples")
-                                .resolve("data")
-                                .resolve("earthquakes.csv")),
-                INPUT);
-        long workers = Option.workers(arguments);
-        Progress progress = Progress.of(arguments, console);
-        DataDirectory data = DataDirectory.of(arguments, console, name());
-        try (LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            int partitions = Topics.create(log, QuakeTopology.TOPICS, arguments);
+    protected boolean run() throws IOException, InterruptedException {
+        // The report lists the dropped records.
+        Launcher.quiet("errors", "error");
+        Launcher.quiet("task.fault", "error");
+        LineFile raw = input.readLines();
+        LineFile file = new LineFile(raw.path(), new QuakeLines().convertLeniently(raw.lines()));
+        int workers = options.workers();
+        Progress progress = options.progress(console);
+        DataDirectory data = options.dataDirectory(console, "dead-letters");
+        try (LogClient log = data.openLog("dead-letters")) {
+            int partitions = options.createTopics(log, QuakeTopology.TOPICS);
             int lines;
             try (WatchedApp app = WatchedApp.start(
                     QuakeTopology.topology(),
@@ -90,7 +75,7 @@ public final class DeadLettersJob implements Job {
             }
             console.say(
                     "%s: %,d lines, %,d of them new", file.path(), file.lines().size(), lines);
-            boolean right = report(log, console);
+            boolean right = report(log);
             console.say(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", QuakeTopology.TOPICS), partitions, data.logAddress());
@@ -98,7 +83,7 @@ public final class DeadLettersJob implements Job {
         }
     }
 
-    private static boolean report(LogClient log, Console console) {
+    private boolean report(LogClient log) {
         List<DeadLetter> letters = DeadLetter.readAll(log, QuakeTopology.DEAD_LETTERS);
         console.say("");
         console.say("dead letters:");
@@ -117,7 +102,7 @@ public final class DeadLettersJob implements Job {
                 .limit(TOP)
                 .forEach(quake -> console.say("  %4.1f  %s", quake.getValue(), quake.getKey()));
         console.say("");
-        return isComplete(log, letters, console);
+        return isComplete(log, letters);
     }
 
     private static String shortened(String line) {
@@ -139,7 +124,7 @@ public final class DeadLettersJob implements Job {
     }
 
     /** Checks that headers, quakes and dead letters add up to the input, with no duplicate dead letters. */
-    private static boolean isComplete(LogClient log, List<DeadLetter> letters, Console console) {
+    private boolean isComplete(LogClient log, List<DeadLetter> letters) {
         List<String> lines = values(log, QuakeTopology.LINES);
         long headings = lines.stream().filter(Quake::isHeading).count();
         long quakes = values(log, QuakeTopology.QUAKES).size();

@@ -2,11 +2,13 @@ package io.streamwright.examples.flights;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
+import com.google.common.base.Preconditions;
+import io.streamwright.cli.input.CsvHeader;
+import io.streamwright.cli.input.Times;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
@@ -17,32 +19,36 @@ import org.apache.kafka.common.serialization.Serdes;
  * @param delayMinutes the delay; negative if the flight was early
  */
 record Flight(long departureMs, int delayMinutes, String origin, String line) {
-    private static final DateTimeFormatter DEPARTURE = DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm");
-    private static final int COLUMNS = 5;
+    static final List<String> REQUIRED_COLUMNS = List.of("date", "delay_min", "origin");
+
+    /** The layout of the lines on the topic. */
+    private static final CsvHeader LAYOUT = CsvHeader.of("date", "delay_min", "distance_mi", "origin", "destination");
+
+    private static final Pattern AIRPORT = Pattern.compile("[A-Z0-9]+");
+    private static final Pattern MINUTES = Pattern.compile("([+-]?\\d{1,9})([.,]00?)?");
 
     /**
-     * Reads a line: departure, delay, distance, origin, destination.
+     * Converts a row of a file to a line for the topic.
      *
-     * @throws IllegalArgumentException if the line is malformed; the message says what is wrong
+     * @throws IllegalArgumentException if the row is invalid
      */
+    static String toLine(CsvHeader.Row row) {
+        String origin = row.require("origin").toUpperCase(Locale.ROOT);
+        Preconditions.checkArgument(
+                AIRPORT.matcher(origin).matches(), "column origin is not an airport code: '%s'", origin);
+        return parse(LAYOUT.formatRow(column -> column.equals("origin") ? origin : row.get(column))).line;
+    }
+
     static Flight parse(String line) {
-        List<String> cells = List.of(line.split(",", -1));
-        if (cells.size() != COLUMNS) {
-            throw new IllegalArgumentException(COLUMNS + " columns are expected, there are " + cells.size());
-        }
-        if (cells.get(3).isBlank()) {
-            throw new IllegalArgumentException("the origin is missing");
-        }
-        try {
-            long departureMs = LocalDateTime.parse(cells.get(0), DEPARTURE)
-                    .toInstant(ZoneOffset.UTC)
-                    .toEpochMilli();
-            return new Flight(departureMs, Integer.parseInt(cells.get(1)), cells.get(3), line);
-        } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException("the departure is no time like 2001/01/13 14:56: " + cells.get(0), e);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("the delay is no number of minutes: " + cells.get(1), e);
-        }
+        CsvHeader.Row row = LAYOUT.parseRow(line);
+        Matcher delay = MINUTES.matcher(row.require("delay_min"));
+        Preconditions.checkArgument(
+                delay.matches(), "column delay_min is not a whole number: '%s'", row.get("delay_min"));
+        return new Flight(
+                Times.parse(row.require("date")).toEpochMilli(),
+                Integer.parseInt(delay.group(1)),
+                row.require("origin"),
+                line);
     }
 
     /** Returns a serde that stores a flight as its CSV line. */

@@ -1,85 +1,69 @@
 package io.streamwright.examples.flights;
 
-import io.streamwright.examples.Arguments;
+import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
+import io.streamwright.examples.CsvFileOption;
 import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.LineFile;
-import io.streamwright.examples.Option;
 import io.streamwright.examples.Progress;
-import io.streamwright.examples.Topics;
-import io.streamwright.examples.UsageException;
 import io.streamwright.examples.WatchedApp;
 import io.streamwright.examples.flights.Delays.Compared;
 import io.streamwright.examples.flights.FlightResults.AirportDay;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Demonstrates a foreign-key join on flight delays. */
-public final class FlightsJob implements Job {
-    static final Option INPUT = Option.value("--input", "FILE", "file of flights (default: examples/data/flights.csv)");
+@Command(
+        name = "flights",
+        header = "Compares each airport's daily delays with its average, using a foreign-key join.",
+        description = """
+                Reads the columns date, delay_min and origin into the topic 'flights-by-airport'. Aggregates the delays
+                per airport ('usual-delays') and per airport and day, and joins the two tables ('delays-of-days').
+                The results are checked against a batch computation; the exit code is 1 if they differ.
+                A second run reads only the rows that were appended to the file, even if the first was killed.
+                """)
+public final class FlightsJob extends Job {
 
     private static final int SHOWN = 8;
     /** Days with fewer flights are not representative and are omitted from the report. */
     private static final int FEWEST_FLIGHTS = 5;
 
-    @Override
-    public String name() {
-        return "flights";
+    @Mixin
+    CsvFileOption input = new CsvFileOption(console, "flights.csv");
+
+    @Mixin
+    AppOptions options = new AppOptions();
+
+    public FlightsJob(Console console) {
+        super(console);
     }
 
     @Override
-    public String summary() {
-        return "compares the delays of each airport and day with what is usual there, by a join of tables";
-    }
-
-    @Override
-    public String description() {
-        return """
-                Lines of the file go to the topic 'flights-by-airport'. The application sums up the delays of each airport
-                ('usual-delays') and of each airport and day, in windows of time, and joins the two tables: the key of one
-                is airport and day, that of the other the airport, so this is a foreign-key join. Every change on either
-                side changes the result, 'delays-of-days'.
-                At the end all of it must equal a plain computation over the input: exit code 1 if not.
-                Run again it reads lines that were added to the file only. It may be killed at any time.""";
-    }
-
-    @Override
-    public List<Option> options() {
-        return List.of(INPUT, Option.DATA, Option.BOOTSTRAP_SERVER, Option.PARTITIONS, Option.WORKERS, Option.PROGRESS);
-    }
-
-    @Override
-    public boolean run(Arguments arguments, Console console) throws IOException, InterruptedException {
-        LineFile file = LineFile.read(
-                        arguments
-                                .text(INPUT)
-                                .map(Path::of)
-                                .orElse(console.home().resolve("examples/data/flights.csv")),
-                        INPUT)
-                .withoutHeading();
-        long workers = Option.workers(arguments);
-        Progress progress = Progress.of(arguments, console);
-        DataDirectory data = DataDirectory.of(arguments, console, name());
-        try (LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            int partitions = Topics.create(log, FlightsTopology.TOPICS, arguments);
+    protected boolean run() throws IOException, InterruptedException {
+        LineFile file = input.readRows(Flight.REQUIRED_COLUMNS, Flight::toLine);
+        int workers = options.workers();
+        Progress progress = options.progress(console);
+        DataDirectory data = options.dataDirectory(console, "flights");
+        try (LogClient log = data.openLog("flights")) {
+            int partitions = options.createTopics(log, FlightsTopology.TOPICS);
             int lines;
             try (WatchedApp app = WatchedApp.start(
                     FlightsTopology.topology(), data.settings(FlightsTopology.APPLICATION_ID, workers), progress)) {
-                lines = file.copyTo(log, FlightsTopology.LINES, FlightsJob::originOf);
+                lines = file.copyTo(
+                        log, FlightsTopology.LINES, line -> Flight.parse(line).origin());
                 app.finish("reading");
             }
             console.say(
                     "%s: %,d flights, %,d of them new",
                     file.path(), file.lines().size(), lines);
-            boolean right = report(log, console);
+            boolean right = report(log);
             console.say(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", FlightsTopology.TOPICS), partitions, data.logAddress());
@@ -87,18 +71,10 @@ public final class FlightsJob implements Job {
         }
     }
 
-    private static String originOf(String line) {
-        try {
-            return Flight.parse(line).origin();
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("line '" + line + "' tells of no flight: " + e.getMessage() + "; correct it");
-        }
-    }
-
-    private static boolean report(LogClient log, Console console) {
+    private boolean report(LogClient log) {
         FlightResults results = FlightResults.read(log);
-        sayAirports(results.usual(), console);
-        sayDays(results.days(), console);
+        sayAirports(results.usual());
+        sayDays(results.days());
         FlightResults plain = FlightResults.plain(log);
         boolean right = results.equals(plain);
         console.say(
@@ -111,7 +87,7 @@ public final class FlightsJob implements Job {
         return right;
     }
 
-    private static void sayAirports(Map<String, Delays> usual, Console console) {
+    private void sayAirports(Map<String, Delays> usual) {
         console.say("");
         console.say("%-7s  %7s  %10s", "airport", "flights", "mean delay");
         usual.entrySet().stream()
@@ -126,7 +102,7 @@ public final class FlightsJob implements Job {
                         entry.getValue().mean()));
     }
 
-    private static void sayDays(Map<AirportDay, Compared> days, Console console) {
+    private void sayDays(Map<AirportDay, Compared> days) {
         console.say("");
         console.say("%-7s  %-10s  %7s  %10s  %10s", "airport", "worst day", "flights", "mean delay", "usually");
         days.entrySet().stream()

@@ -1,12 +1,10 @@
 package io.streamwright.examples.handlers;
 
+import io.streamwright.cli.launch.Launcher;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.examples.Arguments;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.Job;
-import io.streamwright.examples.Log;
-import io.streamwright.examples.Option;
 import io.streamwright.examples.handlers.RecordingHandler.Answer;
 import io.streamwright.examples.handlers.TaskCalls.Counts;
 import io.streamwright.log.LogClient;
@@ -18,18 +16,26 @@ import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Injects an error of each category into a different task, and shows the effect on all tasks. */
-public final class HandlersJob implements Job {
-    private static final Option STATE = Option.value(
-            Option.DATA.name(), "DIR", "where the local state is kept (default: data/handlers in the project)");
+@Command(
+        name = "handlers",
+        header = "Injects an error of each category and shows how the tasks recover.",
+        description = """
+                Six tasks count sensor readings on an in-memory log. Five of them get an error, each of another category,
+                and a transaction.error.handler records the default response. The last error stops the application,
+                which is then restarted. The exit code is 1 unless every reading is counted once. See docs/errors.md.
+                """)
+public final class HandlersJob extends Job {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** The task into which no error is injected. */
@@ -37,36 +43,20 @@ public final class HandlersJob implements Job {
 
     private static final int NOT_YET = -1;
 
-    @Override
-    public String name() {
-        return "handlers";
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "The directory for local state (default: data/handlers in the project).")
+    Optional<Path> data = Optional.empty();
+
+    public HandlersJob(Console console) {
+        super(console);
     }
 
     @Override
-    public String summary() {
-        return "fails on purpose, once in each category of error, and shows what happens to which task";
-    }
-
-    @Override
-    public String description() {
-        return """
-                Six tasks count readings of sensors, each in a transaction of its own. The log below them fails where this
-                job tells it to: five times, with an error of each of the five categories, each time at another task. A
-                handler (transaction.error.handler) is asked what to do and answers as the one by default. The last error
-                stops the application; when its cause is gone, the application is started again and ends its work.
-                At the end every reading must be counted once: exit code 1 if not. The log is in memory: nothing is left
-                behind but the local state, which is deleted by the next run. docs/errors.md has the whole story.""";
-    }
-
-    @Override
-    public List<Option> options() {
-        return List.of(STATE);
-    }
-
-    @Override
-    public boolean run(Arguments arguments, Console console) throws InterruptedException {
-        Log.expectFailuresOfTransactions(arguments.has(Option.VERBOSE));
-        Path state = DataDirectory.of(arguments, console, name()).path().resolve("state");
+    protected boolean run() throws InterruptedException {
+        Launcher.quiet("transaction", "error");
+        Path state = DataDirectory.create(data, console, "handlers").path().resolve("state");
         String address = "memory:handlers-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
         try (LogClient log = Logs.open(address, Map.of())) {
             for (String topic : CountTopology.TOPICS) {

@@ -1,37 +1,35 @@
 package io.streamwright.examples.ledger;
 
-import io.streamwright.examples.Arguments;
+import io.streamwright.cli.launch.Between;
+import io.streamwright.cli.launch.UsageException;
+import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.Job;
-import io.streamwright.examples.Option;
 import io.streamwright.examples.Progress;
 import io.streamwright.examples.StopSignal;
-import io.streamwright.examples.Topics;
-import io.streamwright.examples.UsageException;
 import io.streamwright.examples.WatchedApp;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.runtime.AppProgress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Processes random payments and audits the results. */
-public final class LedgerJob implements Job {
-    public static final Option PAYMENTS = Option.value("--payments", "N", "payments in all (default: 100000)");
-
-    public static final Option ACCOUNTS = Option.value("--accounts", "N", "accounts (default: 1000)");
-
-    public static final Option SEED = Option.value("--seed", "S", "chooses the payments (default: 1)");
-
-    public static final Option RATE =
-            Option.value("--rate", "N", "payments written in a second (default: as many as possible)");
-
-    public static final Option JOIN = Option.flag(
-            "--join", "write nothing: share the work of a ledger that runs on the same brokers, until Ctrl-C");
+@Command(
+        name = "ledger",
+        header = "Processes random payments between accounts and audits the balances.",
+        description = """
+                Each record of the topic 'payments' goes to 'accepted', or to 'rejected' if the payer lacks the money.
+                The payer is debited in the same transaction, and another task credits the payee from 'credits'.
+                Account 0 issues all money, so the balances sum to zero. If the job is killed, run it again to resume.
+                The exit code is 1 if the audit finds a lost or duplicated payment.
+                """)
+public final class LedgerJob extends Job {
 
     public static final List<String> AUDITED_TOPICS = Stream.concat(
                     LedgerTopology.TOPICS.stream(), Stream.of(LedgerTopology.BALANCES_CHANGELOG))
@@ -40,71 +38,53 @@ public final class LedgerJob implements Job {
     /** The last line printed after a clean shutdown on a stop signal. */
     public static final String STOPPED = "stopped; run it again and it goes on where it was";
 
-    private static final long DEFAULT_PAYMENTS = 100_000;
-    private static final long MAX_PAYMENTS = 1_000_000_000;
-    private static final long DEFAULT_ACCOUNTS = 1000;
-    private static final long MAX_ACCOUNTS = 10_000_000;
-    private static final long MAX_RATE = 100_000_000;
+    public static final int DEFAULT_ACCOUNTS = 1000;
+    public static final int MAX_ACCOUNTS = 10_000_000;
 
-    @Override
-    public String name() {
-        return "ledger";
+    @Option(names = "--payments", paramLabel = "N", description = "The total number of payments (default: 100000).")
+    @Between(max = 1_000_000_000)
+    long total = 100_000;
+
+    @Option(names = "--accounts", paramLabel = "N", description = "The number of accounts (default: 1000).")
+    @Between(min = 2, max = MAX_ACCOUNTS)
+    int accounts = DEFAULT_ACCOUNTS;
+
+    @Option(names = "--seed", paramLabel = "S", description = "The random seed of the payments (default: 1).")
+    long seed = 1;
+
+    @Option(names = "--rate", paramLabel = "N", description = "Payments per second (default: unlimited).")
+    @Between(max = 100_000_000)
+    long rate = Pace.UNLIMITED;
+
+    @Option(
+            names = "--join",
+            description = "Only share the work of a ledger on the same brokers, until Ctrl-C. Use a separate --data.")
+    boolean join;
+
+    @Mixin
+    AppOptions options = new AppOptions();
+
+    public LedgerJob(Console console) {
+        super(console);
     }
 
     @Override
-    public String summary() {
-        return "books random payments between accounts and audits the books at the end";
-    }
-
-    @Override
-    public String description() {
-        return """
-                Payments on the topic 'payments' are accepted or, if the payer lacks the money, rejected, to topics of
-                these names. The payer is debited together with that decision; the payee is credited by another task,
-                from the topic 'credits'. Account 0 issues all money and goes as far below zero as the others are above.
-                It may be killed at any time: run again with the same data directory it goes on where it was.
-                On Apache Kafka others may share the work, each with --join and a data directory of its own.
-                At the end the committed records are audited: exit code 1 if a payment was lost or doubled.""";
-    }
-
-    @Override
-    public List<Option> options() {
-        return List.of(
-                PAYMENTS,
-                ACCOUNTS,
-                SEED,
-                RATE,
-                Option.DATA,
-                Option.BOOTSTRAP_SERVER,
-                JOIN,
-                Option.PARTITIONS,
-                Option.WORKERS,
-                Option.PROGRESS);
-    }
-
-    @Override
-    public boolean run(Arguments arguments, Console console) throws IOException, InterruptedException {
-        long total = arguments.number(PAYMENTS, 1, MAX_PAYMENTS).orElse(DEFAULT_PAYMENTS);
-        Payments payments = new Payments(
-                arguments.number(SEED, Long.MIN_VALUE, Long.MAX_VALUE).orElse(1), (int) arguments
-                        .number(ACCOUNTS, Payments.MIN_ACCOUNTS, MAX_ACCOUNTS)
-                        .orElse(DEFAULT_ACCOUNTS));
-        long rate = arguments.number(RATE, 1, MAX_RATE).orElse(Pace.UNLIMITED);
-        long workers = Option.workers(arguments);
-        Progress progress = Progress.of(arguments, console);
-        if (arguments.has(JOIN) && !arguments.has(Option.BOOTSTRAP_SERVER)) {
-            throw new UsageException(JOIN.name() + " needs " + Option.BOOTSTRAP_SERVER.name()
-                    + ": the log in a data directory belongs to one process");
+    protected boolean run() throws IOException, InterruptedException {
+        Payments payments = new Payments(seed, accounts);
+        int workers = options.workers();
+        Progress progress = options.progress(console);
+        if (join && !options.usesKafka()) {
+            throw new UsageException("--join needs --bootstrap-server: an embedded log supports one instance");
         }
-        DataDirectory data = DataDirectory.of(arguments, console, name());
+        DataDirectory data = options.dataDirectory(console, "ledger");
         try (StopSignal stop = StopSignal.ofProcess();
-                LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            if (arguments.has(JOIN)) {
+                LogClient log = data.openLog("ledger")) {
+            if (join) {
                 share(log, data, workers, progress, stop);
                 console.say(STOPPED);
                 return true;
             }
-            int partitions = Topics.create(log, LedgerTopology.TOPICS, arguments);
+            int partitions = options.createTopics(log, LedgerTopology.TOPICS);
             try (PaymentWriter writer = PaymentWriter.open(log, payments, rate)) {
                 console.say(
                         "booking payments between %,d accounts, %,d of %,d written before, with %d workers",
@@ -117,8 +97,12 @@ public final class LedgerJob implements Job {
                 }
                 double seconds = (System.nanoTime() - start) / 1e9;
                 console.say(
-                        "%,d records in %.1f s: %,.0f records/s, %,d transactions, %,d aborted",
-                        last.records(), seconds, last.records() / seconds, last.transactions(), last.aborts());
+                        "%,d records in %.1f s%s, %,d transactions, %,d aborted",
+                        last.records(),
+                        seconds,
+                        Progress.rate(last.records(), "records", seconds),
+                        last.transactions(),
+                        last.aborts());
             }
             console.say(
                     "topics: %s (%d partitions each) in %s",
@@ -132,7 +116,7 @@ public final class LedgerJob implements Job {
             throws InterruptedException {
         if (!log.topics().names().containsAll(LedgerTopology.TOPICS)) {
             throw new UsageException(
-                    "there is no ledger on " + data.logAddress() + " yet: start one without " + JOIN.name() + " first");
+                    "there is no ledger on " + data.logAddress() + " yet: start one without --join first");
         }
         try (WatchedApp app = start(data, workers, progress)) {
             while (!stop.await(progress.interval())) {

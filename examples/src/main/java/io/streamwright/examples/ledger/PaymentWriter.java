@@ -1,7 +1,6 @@
 package io.streamwright.examples.ledger;
 
-import io.streamwright.examples.Option;
-import io.streamwright.examples.UsageException;
+import io.streamwright.cli.launch.UsageException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicWriter;
 import java.util.Map;
@@ -54,8 +53,7 @@ final class PaymentWriter implements AutoCloseable {
             throw new UsageException("the ledger on this log was begun with --seed "
                     + position.payments().seed() + " --accounts "
                     + position.payments().accounts()
-                    + "; go on with these, or choose another " + Option.DATA.name()
-                    + " or " + Option.BOOTSTRAP_SERVER.name());
+                    + "; use the same options, or choose another --data or --bootstrap-server");
         }
         written = position.written();
     }

@@ -1,7 +1,9 @@
 package io.streamwright.examples.quakes;
 
+import com.google.common.primitives.Doubles;
+import com.google.common.primitives.Longs;
+import io.streamwright.cli.input.CsvHeader;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,7 +16,9 @@ import java.util.Optional;
 public record Quake(
         long timeMs, String id, String region, double magnitude, double latitude, double depthKm, String line) {
     private static final String HEADING = "updated_ms,";
-    private static final List<String> COLUMNS = List.of(
+
+    /** The layout of the lines on the topics. */
+    static final CsvHeader LAYOUT = CsvHeader.of(
             "updated_ms",
             "time_ms",
             "id",
@@ -27,6 +31,7 @@ public record Quake(
             "depth_km",
             "type",
             "status");
+
     private static final double MAX_MAGNITUDE = 10;
     private static final double MAX_LATITUDE = 90;
     private static final double MAX_DEPTH_KM = 1000;
@@ -47,18 +52,19 @@ public record Quake(
         if (isHeading(line)) {
             return Optional.empty();
         }
-        List<String> cells = List.of(line.split(",", -1));
-        if (cells.size() != COLUMNS.size()) {
-            throw new IllegalArgumentException(COLUMNS.size() + " columns are expected, there are " + cells.size());
+        CsvHeader.Row row = LAYOUT.parseRow(line);
+        Long timeMs = Longs.tryParse(row.require("time_ms"));
+        if (timeMs == null || timeMs < 0) {
+            throw new IllegalArgumentException(
+                    "column time_ms is not a time in epoch milliseconds: '" + row.get("time_ms") + "'");
         }
-        number(cells, "updated_ms");
         return Optional.of(new Quake(
-                (long) number(cells, "time_ms"),
-                cell(cells, "id"),
-                cell(cells, "region"),
-                number(cells, "mag"),
-                number(cells, "lat"),
-                number(cells, "depth_km"),
+                timeMs,
+                row.require("id"),
+                row.require("region"),
+                number(row, "mag"),
+                number(row, "lat"),
+                number(row, "depth_km"),
                 line));
     }
 
@@ -67,21 +73,13 @@ public record Quake(
         return line.startsWith(HEADING);
     }
 
-    private static String cell(List<String> cells, String column) {
-        String cell = cells.get(COLUMNS.indexOf(column));
-        if (cell.isBlank()) {
-            throw new IllegalArgumentException("column " + column + " is empty");
+    /** Accepts a decimal comma, since none of these values is large enough for a thousands separator. */
+    private static double number(CsvHeader.Row row, String column) {
+        Double number = Doubles.tryParse(row.require(column).replace(',', '.'));
+        if (number == null || !Double.isFinite(number)) {
+            throw new IllegalArgumentException("column " + column + " is not a number: '" + row.get(column) + "'");
         }
-        return cell;
-    }
-
-    private static double number(List<String> cells, String column) {
-        String cell = cell(cells, column);
-        try {
-            return Double.parseDouble(cell);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("column " + column + " is no number: '" + cell + "'", e);
-        }
+        return number;
     }
 
     /**
@@ -103,7 +101,7 @@ public record Quake(
 
     private static void check(boolean possible, String what) {
         if (!possible) {
-            throw new IllegalArgumentException("there is no " + what);
+            throw new IllegalArgumentException(what + " is out of range");
         }
     }
 }

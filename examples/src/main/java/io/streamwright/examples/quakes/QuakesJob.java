@@ -1,33 +1,40 @@
 package io.streamwright.examples.quakes;
 
-import io.streamwright.examples.Arguments;
+import io.streamwright.cli.launch.Launcher;
+import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
+import io.streamwright.examples.CsvFileOption;
 import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.LineFile;
-import io.streamwright.examples.Log;
-import io.streamwright.examples.Option;
 import io.streamwright.examples.Progress;
-import io.streamwright.examples.Topics;
-import io.streamwright.examples.UsageException;
 import io.streamwright.examples.WatchedApp;
 import io.streamwright.examples.quakes.QuakeResults.Span;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Demonstrates time windows, sessions and final results on a week of earthquakes. */
-public final class QuakesJob implements Job {
-    static final Option INPUT =
-            Option.value("--input", "FILE", "file of earthquakes (default: examples/data/quakes-of-a-week.csv)");
+@Command(
+        name = "quakes",
+        header = "Aggregates out-of-order earthquakes with windows, sessions and final results.",
+        description = """
+                Reads the columns time_ms, id, region, mag, lat and depth_km into the topic 'quakes-by-region'. Quakes
+                are reported up to a week late, and are processed by event time. The output topics are:
+                  strongest-of-days  the strongest quake per region and day, with a week of grace
+                  swarms             sessions of quakes at most an hour apart
+                  final-counts       one count per region and day, emitted after a day of grace
+                The results are checked against a batch computation; the exit code is 1 if they differ.
+                A second run reads only the rows that were appended to the file, even if the first was killed.
+                """)
+public final class QuakesJob extends Job {
 
     private static final int SWARMS_SHOWN = 5;
     private static final DateTimeFormatter DAY = format("yyyy-MM-dd");
@@ -37,58 +44,40 @@ public final class QuakesJob implements Job {
         return DateTimeFormatter.ofPattern(pattern).withZone(ZoneOffset.UTC);
     }
 
-    @Override
-    public String name() {
-        return "quakes";
+    @Mixin
+    CsvFileOption input = new CsvFileOption(console, "quakes-of-a-week.csv");
+
+    @Mixin
+    AppOptions options = new AppOptions();
+
+    public QuakesJob(Console console) {
+        super(console);
     }
 
     @Override
-    public String summary() {
-        return "finds the strongest earthquake of each day, swarms, and final counts, by event time";
-    }
-
-    @Override
-    public String description() {
-        return """
-                Lines of the file go to the topic 'quakes-by-region' in the order in which the quakes became known, which
-                is up to a week after they happened. The application goes by the time at which they happened:
-                'strongest-of-days' has the strongest of each region and day (windows that take late records for a week),
-                'swarms' those of one region that follow each other within an hour (sessions), and 'final-counts' how many
-                there were of each region and day: one record each, once the day is over, and what becomes known later than
-                a day after that is left out (suppression).
-                At the end all of it must equal a plain computation over the input: exit code 1 if not.
-                Run again it reads lines that were added to the file only. It may be killed at any time.""";
-    }
-
-    @Override
-    public List<Option> options() {
-        return List.of(INPUT, Option.DATA, Option.BOOTSTRAP_SERVER, Option.PARTITIONS, Option.WORKERS, Option.PROGRESS);
-    }
-
-    @Override
-    public boolean run(Arguments arguments, Console console) throws IOException, InterruptedException {
-        Log.expectLateRecords(arguments.has(Option.VERBOSE));
-        LineFile file = LineFile.read(
-                        arguments
-                                .text(INPUT)
-                                .map(Path::of)
-                                .orElse(console.home().resolve("examples/data/quakes-of-a-week.csv")),
-                        INPUT)
-                .withoutHeading();
-        long workers = Option.workers(arguments);
-        Progress progress = Progress.of(arguments, console);
-        DataDirectory data = DataDirectory.of(arguments, console, name());
-        try (LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            int partitions = Topics.create(log, QuakesTopology.TOPICS, arguments);
+    protected boolean run() throws IOException, InterruptedException {
+        Launcher.quiet("dsl.operator", "error"); // late records are expected
+        QuakeLines converter = new QuakeLines();
+        LineFile file = input.readRows(
+                QuakeLines.REQUIRED_COLUMNS,
+                row -> Quake.parse(converter.toLine(row)).orElseThrow().line());
+        int workers = options.workers();
+        Progress progress = options.progress(console);
+        DataDirectory data = options.dataDirectory(console, "quakes");
+        try (LogClient log = data.openLog("quakes")) {
+            int partitions = options.createTopics(log, QuakesTopology.TOPICS);
             int lines;
             try (WatchedApp app = WatchedApp.start(
                     QuakesTopology.topology(), data.settings(QuakesTopology.APPLICATION_ID, workers), progress)) {
-                lines = file.copyTo(log, QuakesTopology.LINES, QuakesJob::regionOf);
+                lines = file.copyTo(
+                        log,
+                        QuakesTopology.LINES,
+                        line -> Quake.parse(line).orElseThrow().region());
                 app.finish("reading");
             }
             console.say(
                     "%s: %,d quakes, %,d of them new", file.path(), file.lines().size(), lines);
-            boolean right = report(log, console);
+            boolean right = report(log);
             console.say(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", QuakesTopology.TOPICS), partitions, data.logAddress());
@@ -96,22 +85,11 @@ public final class QuakesJob implements Job {
         }
     }
 
-    private static String regionOf(String line) {
-        try {
-            return Quake.parse(line)
-                    .orElseThrow(() -> new IllegalArgumentException("a second heading"))
-                    .region();
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("line '" + line + "' tells of no earthquake: " + e.getMessage()
-                    + "; correct it, or see dead-letters");
-        }
-    }
-
-    private static boolean report(LogClient log, Console console) {
+    private boolean report(LogClient log) {
         QuakeResults results = QuakeResults.read(log);
         PlainQuakes plain = PlainQuakes.read(log);
-        sayDays(results, plain, console);
-        saySwarms(results.swarms(), console);
+        sayDays(results, plain);
+        saySwarms(results.swarms());
         boolean right = results.equals(plain.results());
         console.say(
                 "%s %,d quakes: the strongest of %,d regions and days, %,d swarms and %,d final counts %s",
@@ -124,7 +102,7 @@ public final class QuakesJob implements Job {
         return right;
     }
 
-    private static void sayDays(QuakeResults results, PlainQuakes plain, Console console) {
+    private void sayDays(QuakeResults results, PlainQuakes plain) {
         SortedMap<Long, Long> finals = results.finalCountOfDays();
         console.say("");
         console.say("%-10s  %6s  %11s  %s", "day", "quakes", "final count", "strongest");
@@ -148,7 +126,7 @@ public final class QuakesJob implements Job {
                 .orElse("");
     }
 
-    private static void saySwarms(SortedMap<Span, Swarm> swarms, Console console) {
+    private void saySwarms(SortedMap<Span, Swarm> swarms) {
         console.say("");
         console.say("%-16s  %-16s  %6s  %9s  %s", "first", "last", "quakes", "strongest", "region of the swarm");
         swarms.entrySet().stream()

@@ -1,62 +1,69 @@
 package io.streamwright.examples.wordcount;
 
-import io.streamwright.examples.Arguments;
+import io.streamwright.cli.launch.UsageException;
 import io.streamwright.examples.Console;
-import io.streamwright.examples.Option;
-import io.streamwright.examples.UsageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The files whose words are counted. */
 final class InputFiles {
-    static final Option INPUT = Option.values(
-            "--input", "FILE", "text files, each counted once (default: README.md and docs/*.md of the project)");
+    static final Path STANDARD_INPUT = Path.of("-");
 
-    private InputFiles() {}
+    @Parameters(
+            paramLabel = "FILE",
+            description =
+                    "Text files, or - for standard input (default: piped input, otherwise the project's documents).")
+    List<Path> arguments = new ArrayList<>();
+
+    @Option(names = "--input", paramLabel = "FILE", arity = "1..*", description = "The same as FILE.")
+    List<Path> options = new ArrayList<>();
 
     /**
-     * Returns the real paths of the files that the command line names, or of the project's own documents.
+     * Returns the given inputs, each once. Regular files have their real paths.
      *
-     * @throws UsageException if one is missing, a directory, or cannot be read
+     * @throws UsageException if one is missing, a directory, or unreadable
      */
-    static List<Path> of(Arguments arguments, Console console) throws IOException {
-        List<Path> files = new ArrayList<>();
-        for (String name : arguments.texts(INPUT)) {
-            files.add(readable(name));
-        }
-        return files.isEmpty()
-                ? documents(console.home())
-                : files.stream().distinct().toList();
+    List<Path> given() {
+        return Stream.concat(arguments.stream(), options.stream())
+                .map(InputFiles::readable)
+                .distinct()
+                .toList();
     }
 
-    private static Path readable(String name) throws IOException {
-        Path path;
-        try {
-            path = Path.of(name);
-        } catch (InvalidPathException e) {
-            throw new UsageException("input file '" + name + "' is no path: " + e.getReason());
+    /** Like {@link #given}, with a default. A pipe counts only if it has data, since a caller may just leave it open. */
+    List<Path> givenOrDefault(Console console) throws IOException {
+        List<Path> given = given();
+        if (!given.isEmpty()) {
+            return given;
+        }
+        return console.redirected() && console.streams().in().available() > 0
+                ? List.of(STANDARD_INPUT)
+                : documents(console.home());
+    }
+
+    private static Path readable(Path path) {
+        if (path.equals(STANDARD_INPUT) || path.equals(Path.of("/dev/stdin"))) {
+            return STANDARD_INPUT;
         }
         if (!Files.exists(path)) {
-            throw new UsageException("input file " + name + " does not exist");
+            throw new UsageException("input file " + path + " does not exist");
         }
         if (Files.isDirectory(path)) {
             throw new UsageException(
-                    "input file " + name + " is a directory; name files, for example " + name + "/*.txt");
+                    "input file " + path + " is a directory; specify files, for example " + path + "/*.txt");
         }
-        if (!Files.isRegularFile(path)) {
-            throw new UsageException(
-                    "input file " + name + " is no regular file, so that no position in it can be kept");
-        }
+
         if (!Files.isReadable(path)) {
-            throw new UsageException("input file " + name + " cannot be read: permission denied");
+            throw new UsageException("input file " + path + " cannot be read: permission denied");
         }
-        return path.toRealPath();
+        return Files.isRegularFile(path) ? realPath(path) : path;
     }
 
     private static List<Path> documents(Path home) throws IOException {
@@ -77,7 +84,7 @@ final class InputFiles {
         }
         if (documents.isEmpty()) {
             throw new UsageException(
-                    "there are no documents in " + home + " to count by default; name files with " + INPUT.name());
+                    "there are no documents in " + home + " to count by default; specify files with --input");
         }
         return documents;
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicWriter;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.UUID;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -55,6 +56,18 @@ final class LineLoader {
             }
             if (!source.position().equals(committed)) {
                 commit(writer, source);
+            }
+        }
+    }
+
+    /** Loads a stream, which has no position to resume from. */
+    void load(Path name, InputStream stream) throws IOException {
+        try (LineSource source = new LineSource(name, stream);
+                TopicWriter<byte[], byte[]> writer = TopicWriter.open(
+                        log, topic, new ByteArraySerializer(), new ByteArraySerializer(), "lines-of-stream")) {
+            for (byte[] line = source.next(); line != null; line = source.next()) {
+                writer.write(null, line);
+                lines++;
             }
         }
     }

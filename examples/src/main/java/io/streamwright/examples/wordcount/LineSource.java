@@ -1,6 +1,6 @@
 package io.streamwright.examples.wordcount;
 
-import io.streamwright.examples.UsageException;
+import io.streamwright.cli.launch.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ final class LineSource implements AutoCloseable {
     private long position;
     private int lastByte = '\n';
 
-    private LineSource(Path file, InputStream input) {
+    LineSource(Path file, InputStream input) {
         this.file = file;
         this.input = input;
     }
@@ -54,11 +54,10 @@ final class LineSource implements AutoCloseable {
         while (position < target.bytes() && fill()) {
             consume((int) Math.min(end - start, target.bytes() - position));
         }
-        boolean partsAWord = position > 0 && Words.isLetter(lastByte) && fill() && Words.isLetter(buffer[start]);
+        boolean partsAWord = position > 0 && mayBeInWord(lastByte) && fill() && mayBeInWord(buffer[start]);
         if (!position().equals(target) || partsAWord) {
-            throw new UsageException(
-                    "file " + file + " has changed since it was counted: not only were lines added behind its first "
-                            + target.bytes() + " bytes; count it with another data directory");
+            throw new UsageException("file " + file + " has changed since it was counted, in its first "
+                    + target.bytes() + " bytes; count it with another data directory");
         }
     }
 
@@ -83,7 +82,7 @@ final class LineSource implements AutoCloseable {
     /** Returns where the last word within an overlong line ends. */
     private int lastGap(int limit) {
         int index = limit - 1;
-        while (Words.isLetter(buffer[index])) {
+        while (mayBeInWord(buffer[index])) {
             if (index == start) {
                 throw new UsageException("file " + file + " is no text: at byte " + position
                         + " it has a word of more than " + MAX_LINE_BYTES + " letters");
@@ -91,6 +90,11 @@ final class LineSource implements AutoCloseable {
             index--;
         }
         return index;
+    }
+
+    /** A negative byte is part of a character outside ASCII. */
+    private static boolean mayBeInWord(int signedByte) {
+        return signedByte < 0 || Words.isLetter(signedByte);
     }
 
     /** Buffers at least a maximum-length line or the rest of the file; returns false if no bytes remain. */
@@ -102,6 +106,9 @@ final class LineSource implements AutoCloseable {
             int count = input.readNBytes(buffer, end, buffer.length - end);
             end += count;
             inputEnded = end < buffer.length;
+            if (position == 0 && end >= 2 && buffer[0] == (byte) 0xFF && buffer[1] == (byte) 0xFE) {
+                throw new UsageException("file " + file + " is UTF-16; save it as UTF-8");
+            }
         }
         return start < end;
     }

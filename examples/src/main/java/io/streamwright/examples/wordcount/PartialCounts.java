@@ -14,15 +14,18 @@ import io.streamwright.processor.api.Record;
  *
  * <p>Confined to the task's thread.
  */
-final class PartialCounts extends ContextualProcessor<byte[], String, String, Long> implements EmitOnCommit {
+final class PartialCounts extends ContextualProcessor<byte[], byte[], String, Long> implements EmitOnCommit {
     private static final int MAX_WORDS = 100_000;
 
     private final Multiset<String> words = HashMultiset.create();
     private long timestamp;
 
     @Override
-    public void process(Record<byte[], String> line) {
-        words.addAll(Words.of(line.value()));
+    public void process(Record<byte[], byte[]> line) {
+        if (line.value() == null) {
+            return;
+        }
+        words.addAll(Words.of(Words.decode(line.value())));
         timestamp = line.timestamp();
         if (words.elementSet().size() >= MAX_WORDS) {
             emitPending();

@@ -1,81 +1,97 @@
 package io.streamwright.examples.wordcount;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.examples.Arguments;
+import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.Job;
-import io.streamwright.examples.Option;
 import io.streamwright.examples.Progress;
-import io.streamwright.examples.Topics;
+import io.streamwright.examples.StopSignal;
 import io.streamwright.examples.WatchedApp;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.runtime.AppProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Properties;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Counts the words of text files. */
-public final class WordCountJob implements Job {
+@Command(
+        name = "word-count",
+        header = "Counts the words of text files and prints the most frequent ones.",
+        description = """
+                A word is a run of letters of any alphabet, in lower case. Lines go to the topic 'lines', and counts to
+                'counts'. Counts accumulate in the data directory: a second run adds new files and appended lines.
+                Each line of a file is counted exactly once, even if the job is killed.
+                """)
+public final class WordCountJob extends Job {
     private static final int TOP = 20;
 
-    @Override
-    public String name() {
-        return "word-count";
+    @Mixin
+    InputFiles input = new InputFiles();
+
+    @Option(names = "--follow", description = "Keep counting the lines that 'produce' writes, until Ctrl-C.")
+    boolean follow;
+
+    @Mixin
+    AppOptions options = new AppOptions();
+
+    public WordCountJob(Console console) {
+        super(console);
     }
 
     @Override
-    public String summary() {
-        return "counts the words of text files and prints the most frequent ones";
-    }
-
-    @Override
-    public String description() {
-        return """
-                A word is a longest run of the letters A-Z and a-z, in lower case. The top twenty are printed as
-                  tr -cs A-Za-z '\\n' < FILE | tr A-Z a-z | sort | uniq -c | sort -rn | head -20
-                does (with LC_ALL=C). Lines go to the topic 'lines', counts come out on the topic 'counts'.
-                Run again with the same data directory it counts what is new only: other files, and lines that were
-                added to a file. It may be killed at any time: run again, it neither loses nor doubles a line.""";
-    }
-
-    @Override
-    public List<Option> options() {
-        return List.of(
-                InputFiles.INPUT,
-                Option.DATA,
-                Option.BOOTSTRAP_SERVER,
-                Option.PARTITIONS,
-                Option.WORKERS,
-                Option.PROGRESS);
-    }
-
-    @Override
-    public boolean run(Arguments arguments, Console console) throws IOException, InterruptedException {
-        List<Path> files = InputFiles.of(arguments, console);
-        long workers = Option.workers(arguments);
-        Progress progress = Progress.of(arguments, console);
-        DataDirectory data = DataDirectory.of(arguments, console, name());
-        try (LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            int partitions = Topics.create(log, WordCountTopology.TOPICS, arguments);
-            long bytes = 0;
-            for (Path file : files) {
-                bytes += Files.size(file);
+    protected boolean run() throws IOException, InterruptedException {
+        List<Path> files = follow ? input.given() : input.givenOrDefault(console);
+        int workers = options.workers();
+        Progress progress = options.progress(console);
+        DataDirectory data = options.dataDirectory(console, "word-count");
+        try (LogClient log = data.openLog("word-count")) {
+            int partitions = options.createTopics(log, WordCountTopology.TOPICS);
+            if (follow) {
+                follow(log, files, data, progress);
+                return true;
             }
-            console.say("counting the words of %d file(s), %,d bytes, with %d workers", files.size(), bytes, workers);
+            console.say("counting the words of %s with %d workers", describe(files), workers);
             long wordsBefore = WordCounts.read(log, WordCountTopology.COUNTS).total();
             Run run = count(log, files, settings(data, workers), progress);
             WordCounts counts = WordCounts.read(log, WordCountTopology.COUNTS);
-            report(run, counts, counts.total() - wordsBefore, console);
+            report(run, counts, wordsBefore, files);
             console.say(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", WordCountTopology.TOPICS), partitions, data.logAddress());
         }
         return true;
+    }
+
+    private static String describe(List<Path> files) {
+        return files.equals(List.of(InputFiles.STANDARD_INPUT))
+                ? "standard input"
+                : String.format(Locale.ROOT, "%d file(s), %,d bytes,", files.size(), sizeBytes(files));
+    }
+
+    private static long sizeBytes(List<Path> files) {
+        return files.stream().mapToLong(file -> file.toFile().length()).sum();
+    }
+
+    private void follow(LogClient log, List<Path> files, DataDirectory data, Progress progress)
+            throws IOException, InterruptedException {
+        try (StopSignal stop = StopSignal.ofProcess();
+                WatchedApp app = WatchedApp.start(
+                        WordCountTopology.topology(),
+                        data.settings(WordCountTopology.APPLICATION_ID, options.workers()),
+                        progress)) {
+            load(log, files, app);
+            console.say("counting topic 'lines' into 'counts' at %s, until stopped", data.logAddress());
+            while (!stop.await(progress.interval())) {
+                app.throwFailure();
+            }
+        }
     }
 
     private static Properties settings(DataDirectory data, long workers) {
@@ -85,36 +101,55 @@ public final class WordCountJob implements Job {
         return settings;
     }
 
-    private static Run count(LogClient log, List<Path> files, Properties settings, Progress progress)
+    private Run count(LogClient log, List<Path> files, Properties settings, Progress progress)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         try (WatchedApp app = WatchedApp.start(WordCountTopology.topology(), settings, progress)) {
-            LineLoader loader = new LineLoader(log, WordCountTopology.LINES, () -> app.look("loading"));
-            for (Path file : files) {
-                loader.load(file);
-            }
+            long lines = load(log, files, app);
             app.finish("counting");
-            return new Run(loader.lines(), (System.nanoTime() - start) / 1e9, app.last());
+            return new Run(lines, (System.nanoTime() - start) / 1e9, app.last());
         }
     }
 
-    private static void report(Run run, WordCounts counts, long newWords, Console console) {
+    /** Copies the inputs to the topic, and returns the number of new lines. */
+    private long load(LogClient log, List<Path> files, WatchedApp app) throws IOException {
+        LineLoader loader = new LineLoader(log, WordCountTopology.LINES, () -> app.look("loading"));
+        for (Path file : files) {
+            if (file.equals(InputFiles.STANDARD_INPUT)) {
+                loader.load(file, console.streams().in());
+            } else if (Files.isRegularFile(file)) {
+                loader.load(file);
+            } else {
+                loader.load(file, Files.newInputStream(file));
+            }
+        }
+        return loader.lines();
+    }
+
+    private void report(Run run, WordCounts counts, long wordsBefore, List<Path> files) {
+        long newWords = counts.total() - wordsBefore;
         counts.top(TOP).forEach(entry -> console.say("%7d %s", entry.getValue(), entry.getKey()));
         if (run.lines == 0 && newWords == 0) {
-            console.say("nothing new: all lines of these files were counted before");
+            console.say(
+                    sizeBytes(files) == 0
+                            ? "the input is empty"
+                            : "nothing new: all lines of these files were counted before");
         } else {
             console.say(
-                    "%,d new lines, %,d new words in %.1f s: %,.0f words/s, %,d transactions, %,d aborted",
+                    "%,d new lines, %,d new words in %.1f s%s, %,d transactions, %,d aborted",
                     run.lines,
                     newWords,
                     run.seconds,
-                    newWords / run.seconds,
+                    Progress.rate(newWords, "words", run.seconds),
                     run.progress.transactions(),
                     run.progress.aborts());
         }
         console.say(
                 "%,d words in all, %,d different ones",
                 counts.total(), counts.byWord().size());
+        if (wordsBefore > 0) {
+            console.say("%,d of these words are from earlier runs; use another --data to start from zero", wordsBefore);
+        }
     }
 
     private record Run(long lines, double seconds, AppProgress progress) {}

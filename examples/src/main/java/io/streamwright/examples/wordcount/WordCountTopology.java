@@ -27,13 +27,12 @@ final class WordCountTopology {
     /** A data directory from an earlier version may hold records with the word as their value. Each counts once. */
     static final Serde<Long> PARTIAL_COUNT = Serdes.serdeFrom(
             new LongSerializer(), (topic, bytes) -> Words.isLetter(bytes[0]) ? 1L : Longs.fromByteArray(bytes));
-    ;
 
     private WordCountTopology() {}
 
     static Topology topology() {
         StreamsBuilder builder = new StreamsBuilder();
-        builder.stream(LINES, Consumed.with(Serdes.ByteArray(), Serdes.String()))
+        builder.stream(LINES, Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
                 .process(PartialCounts::new)
                 .groupByKey(Grouped.with(Serdes.String(), PARTIAL_COUNT))
                 .reduce(

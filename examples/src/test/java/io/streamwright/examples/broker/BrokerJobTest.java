@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +25,8 @@ final class BrokerJobTest {
             String port = String.valueOf(other.getLocalPort());
             Outcome outcome = CommandLine.run(home, "broker", "--port", port);
             assertThat(outcome.err().lines())
-                    .containsExactly("broker: port " + port
-                            + " is in use, perhaps by a broker that runs already; choose another with --port");
+                    .containsExactly(
+                            "broker: port " + port + " is in use, perhaps by another broker; choose another --port");
             assertThat(outcome.exitCode()).isEqualTo(2);
         }
     }
@@ -43,7 +44,7 @@ final class BrokerJobTest {
             assertThat(first.out()).contains("      2 be", "6 words in all, 4 different ones");
             Outcome another = CommandLine.run(home, "broker", "--port", "1", "--data", data.toString());
             assertThat(another.err())
-                    .startsWith("broker: data directory " + data + " is in use by a broker that runs")
+                    .startsWith("broker: data directory " + data + " is in use by a broker that is running")
                     .hasLineCount(1);
             broker.kill();
             broker.startAgain();
@@ -52,6 +53,24 @@ final class BrokerJobTest {
             assertThat(second.err()).isEmpty();
             assertThat(second.out())
                     .contains("nothing new: all lines of these files were counted before", "6 words in all");
+            assertCommandsWork(broker.address());
         }
+    }
+
+    /** Shares the broker of the test above, which is slow to start. */
+    private void assertCommandsWork(String address) {
+        UnaryOperator<String> run = command -> {
+            Outcome outcome = CommandLine.pipe("k:v\n", home, (command + " -b " + address).split(" "));
+            assertThat(outcome.exitCode()).as("%s", outcome).isZero();
+            return outcome.out();
+        };
+        assertThat(run.apply("topics create t --config retention.ms=-1")).contains("created");
+        assertThat(run.apply("produce t --key-separator :")).isEmpty();
+        assertThat(run.apply("consume t")).isEqualTo("k\tv\n");
+        assertThat(run.apply("topics describe t")).contains("retention.ms=-1");
+        assertThat(run.apply("lag")).containsPattern("word-count +lines +0 ");
+        assertThat(run.apply("transactions")).contains("streamwright-produce-");
+        assertThat(run.apply("topics delete t")).contains("deleted");
+        assertThat(run.apply("topics list").lines()).contains("lines").doesNotContain("t");
     }
 }

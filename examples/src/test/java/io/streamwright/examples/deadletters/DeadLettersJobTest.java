@@ -34,7 +34,7 @@ final class DeadLettersJobTest {
         assertThat(outcome.out())
                 .contains("ok: 611 lines: 600 processed, 10 dead letters, heading lines: 1")
                 .contains("Wallis and Futuna")
-                .contains("column mag is no number: 'n/a'");
+                .contains("column mag is not a number: 'n/a'");
         assertThat(deadLetters()).hasSize(10);
     }
 
@@ -56,12 +56,12 @@ final class DeadLettersJobTest {
                         new DeadLetter(
                                 "quake-lines-0@1",
                                 "org.apache.kafka.common.errors.SerializationException",
-                                "12 columns are expected, there are 1",
+                                "expected 12 columns, found 1",
                                 "nonsense"),
                         new DeadLetter(
                                 "quake-lines-0@2",
                                 "java.lang.IllegalArgumentException",
-                                "there is no latitude 159.8411",
+                                "latitude 159.8411 is out of range",
                                 latitude));
     }
 
@@ -80,7 +80,7 @@ final class DeadLettersJobTest {
     void missingFile_isNamed() {
         Outcome outcome = run("--input", "nowhere.csv");
         assertThat(outcome.exitCode()).isEqualTo(2);
-        assertThat(outcome.err()).contains("there is no file nowhere.csv that can be read");
+        assertThat(outcome.err()).contains("nowhere.csv is not a readable file");
     }
 
     @Test
@@ -90,7 +90,7 @@ final class DeadLettersJobTest {
         Files.writeString(file, GOOD + "\n");
         Outcome outcome = run("--input", file.toString());
         assertThat(outcome.exitCode()).isEqualTo(2);
-        assertThat(outcome.err()).contains("has become shorter than the 2 lines that were read of it");
+        assertThat(outcome.err()).contains("is now shorter than the 2 lines already read");
     }
 
     private Outcome run(String... options) {

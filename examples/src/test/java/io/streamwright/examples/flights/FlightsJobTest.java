@@ -83,10 +83,12 @@ final class FlightsJobTest {
 
     @Test
     void malformedLine_isRefused() throws IOException {
-        Path file = Files.writeString(home.resolve("file.csv"), "heading\n2001/13/01 14:56,1,2,SAN,SJC\n");
+        Path file = Files.writeString(
+                home.resolve("file.csv"),
+                "date,delay_min,distance_mi,origin,destination\n2001/13/01 14:56,1,2,SAN,SJC\n");
         Outcome outcome = run("--input", file.toString());
         assertThat(outcome.exitCode()).isEqualTo(2);
-        assertThat(outcome.err()).contains("the departure is no time like 2001/01/13 14:56: 2001/13/01 14:56");
+        assertThat(outcome.err()).contains("file.csv:2: '2001/13/01 14:56' is not a time");
     }
 
     private FlightResults results() {

@@ -62,8 +62,7 @@ final class LedgerJobTest {
     void sharingALogThatBelongsToOneProcess_isRefused() {
         Outcome outcome = run("--join");
         assertThat(outcome.err().lines())
-                .containsExactly(
-                        "ledger: --join needs --bootstrap-server: the log in a data directory belongs to one process");
+                .containsExactly("ledger: --join needs --bootstrap-server: an embedded log supports one instance");
         assertThat(outcome.exitCode()).isEqualTo(2);
     }
 

@@ -3,6 +3,7 @@ package io.streamwright.examples.quakes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class QuakeTest {
@@ -22,9 +23,21 @@ final class QuakeTest {
 
     @Test
     void malformedLine_saysWhatIsWrong() {
-        assertRefused(LINE.replace(",10,", ",ten,"), "column depth_km is no number: 'ten'");
+        assertRefused(LINE.replace(",10,", ",ten,"), "column depth_km is not a number: 'ten'");
         assertRefused(LINE.replace("New Zealand", " "), "column region is empty");
-        assertRefused(LINE + ",", "12 columns are expected, there are 13");
+        assertRefused(LINE + ",x", "expected 12 columns, found 13");
+    }
+
+    @Test
+    void otherLayoutAndSpelling_giveTheSameQuake() {
+        List<String> lines = new QuakeLines()
+                .convertLeniently(List.of(
+                        "Region;ID;mag;lat;depth_km;time_ms", "Baja, MX;a;2,5;1;2;3", " baja,  mx ;a;2.5;1;2;3"));
+
+        assertThat(lines.stream()
+                        .flatMap(line -> Quake.parse(line).stream())
+                        .map(quake -> quake.region() + " " + quake.magnitude()))
+                .containsExactly("Baja, MX 2.5", "Baja, MX 2.5");
     }
 
     private static void assertRefused(String line, String message) {
@@ -37,9 +50,9 @@ final class QuakeTest {
         assertThat(possible.checked()).isSameAs(possible);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Quake(0, "id", "Chile", 95, -38.2, 33, "").checked())
-                .withMessage("there is no magnitude 95.0");
+                .withMessage("magnitude 95.0 is out of range");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Quake(0, "id", "Chile", 9.5, -38.2, 33_000, "").checked())
-                .withMessage("there is no depth of 33000.0 km");
+                .withMessage("depth of 33000.0 km is out of range");
     }
 }

@@ -78,9 +78,8 @@ final class QuakesJobTest {
         Outcome outcome =
                 run("--input", Files.write(home.resolve("file.csv"), lines).toString());
         assertThat(outcome.exitCode()).isEqualTo(2);
-        assertThat(outcome.err())
-                .contains("line 'nonsense' tells of no earthquake: 12 columns are expected, there are 1");
-        assertThat(recordsOnTopics().values()).containsOnly(0);
+        assertThat(outcome.err()).contains("file.csv:4: expected 12 columns, found 1");
+        assertThat(home.resolve("data")).doesNotExist();
     }
 
     private Map<String, Integer> recordsOnTopics() {

@@ -65,7 +65,7 @@ final class ResetJobTest {
             assertThat(dry.out())
                     .contains("application app would be reset (dry run)")
                     .contains("read lines-0 from offset 1")
-                    .contains("delete the records of topic app-counts-changelog")
+                    .contains("delete topic app-counts-changelog")
                     .contains("delete local state in " + home.resolve("state").resolve("app"));
             assertThat(home.resolve("state").resolve("app")).exists();
             // and the reset itself says the same
@@ -128,17 +128,17 @@ final class ResetJobTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--application-id a | say --bootstrap-server",
-                "--bootstrap-server memory:x | say --application-id",
-                "--config-file nowhere.properties | there is no file nowhere.properties",
+                "--application-id a | specify --bootstrap-server",
+                "--bootstrap-server memory:x | specify --application-id",
+                "--config-file nowhere.properties | cannot read --config-file nowhere.properties",
                 "--application-id a --bootstrap-server nonsense | bootstrap.servers",
                 "--application-id a --bootstrap-server memory:x --to-latest | nothing was reset",
                 "--application-id a --bootstrap-server memory:x --input-topics t --to-latest --to-offset 3 | --to-latest and --to-offset",
-                "--application-id a --bootstrap-server memory:x --input-topics t --to-datetime yesterday | 'yesterday' cannot be read",
+                "--application-id a --bootstrap-server memory:x --input-topics t --to-datetime yesterday | 'yesterday' is not a time",
                 "--application-id a --bootstrap-server memory:x --input-topics t --by-duration 7d | such as P7D",
                 "--application-id a --bootstrap-server memory:x --input-topics t --to-offset -1 | whole number from 0",
-                "--application-id a --bootstrap-server memory:x --input-topics t | there are no topics [t]",
-                "--application-id a --bootstrap-server memory:x --internal-topics t | no internal topics of application a",
+                "--application-id a --bootstrap-server memory:x --input-topics t | topics [t] do not exist",
+                "--application-id a --bootstrap-server memory:x --internal-topics t | not internal topics of application a",
             })
     void whatIsWrong_isNamed(String words, String message) {
         Outcome outcome = reset(words.split(" "));

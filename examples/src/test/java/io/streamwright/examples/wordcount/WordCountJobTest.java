@@ -1,6 +1,5 @@
 package io.streamwright.examples.wordcount;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 final class WordCountJobTest {
-    private static final Pattern WORD = Pattern.compile("[A-Za-z]+");
+    private static final Pattern WORD = Pattern.compile("\\p{L}+");
 
     @TempDir
     Path home;
@@ -45,6 +44,10 @@ final class WordCountJobTest {
     void topTwenty_isWhatTheToolsOfTheShellPrint() throws Exception {
         Path first = randomText("first.txt", 3, 1_500);
         Path second = randomText("second.txt", 4, 1_500);
+        for (Path file : List.of(first, second)) {
+            // tr knows only ASCII.
+            Files.writeString(file, Files.readString(file).replaceAll("\\P{ASCII}", ""));
+        }
         Outcome outcome = run("--input", first.toString(), "--input", second.toString());
         assertThat(outcome.out()).contains(String.join(System.lineSeparator(), shellTop(first, second)));
     }
@@ -102,7 +105,7 @@ final class WordCountJobTest {
 
     @Test
     void noDocuments_saysHowToNameFiles() {
-        assertUsage(run(), "name files with --input");
+        assertUsage(run(), "specify files with --input");
     }
 
     @Test
@@ -128,6 +131,21 @@ final class WordCountJobTest {
         Path file = randomText("file.txt", 12, 10);
         run("--input", file.toString(), "--partitions", "3");
         assertUsage(run("--input", file.toString(), "--partitions", "4"), "topic lines has 3 partitions, not 4");
+    }
+
+    @Test
+    void standardInput_isCounted_withoutARate() {
+        assertThat(CommandLine.pipe("wörld Wörld", home, "word-count").out())
+                .contains("2 wörld")
+                .doesNotContain("words/s");
+        assertThat(CommandLine.pipe("wörld", home, "word-count", "-").out())
+                .contains("3 wörld", "2 of these words are from earlier runs");
+    }
+
+    @Test
+    void emptyFileAsArgument_isReportedAsEmpty() throws IOException {
+        assertThat(run(Files.createFile(home.resolve("@empty")).toString()).out())
+                .contains("the input is empty", "0 words");
     }
 
     private static void assertUsage(Outcome outcome, String message) {
@@ -170,11 +188,10 @@ final class WordCountJobTest {
         return Integer.toString(random.nextInt(5_000), 26);
     }
 
-    /** Counts by bytes, as the shell's tools do, and in another way than the program. */
     private static Map<String, Long> plainCounts(Path... files) throws IOException {
         Map<String, Long> counts = new HashMap<>();
         for (Path file : files) {
-            String text = new String(Files.readAllBytes(file), ISO_8859_1);
+            String text = Files.readString(file);
             WORD.matcher(text)
                     .results()
                     .forEach(word -> counts.merge(word.group().toLowerCase(Locale.ROOT), 1L, Long::sum));

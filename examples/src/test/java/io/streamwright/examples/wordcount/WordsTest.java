@@ -2,6 +2,7 @@ package io.streamwright.examples.wordcount;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 final class WordsTest {
@@ -17,9 +18,14 @@ final class WordsTest {
     }
 
     @Test
-    void lettersOfOtherAlphabets_partWords() {
-        assertThat(Words.of("naïve Übung ſ straße \uD83D\uDE00k\u0130"))
-                .containsExactly("na", "ve", "bung", "stra", "e", "k");
+    void lettersOfAnyAlphabet_belongToWords() {
+        assertThat(Words.of("WÖRLD wo\u0308rld straße—Мир")).containsExactly("wörld", "wörld", "straße", "мир");
+        assertThat(Words.of("it’s")).containsExactly("it", "s");
+    }
+
+    @Test
+    void lineThatIsNotUtf8_isReadAsWindows1252() {
+        assertThat(Words.decode("wörld".getBytes(StandardCharsets.ISO_8859_1))).isEqualTo("wörld");
     }
 
     @Test

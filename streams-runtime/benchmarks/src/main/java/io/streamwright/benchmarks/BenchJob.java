@@ -1,83 +1,103 @@
 package io.streamwright.benchmarks;
 
 import io.streamwright.benchmarks.trial.Engine;
-import io.streamwright.examples.Arguments;
+import io.streamwright.cli.launch.Between;
+import io.streamwright.cli.launch.Launcher;
+import io.streamwright.cli.launch.UsageException;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.Job;
-import io.streamwright.examples.Main;
-import io.streamwright.examples.Option;
-import io.streamwright.examples.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The command line of {@code examples/run bench}. */
-public final class BenchJob implements Job {
-    private static final Option WORKLOADS = Option.values(
-            "--workloads", "NAME", "the workloads to run; may also directly follow 'bench' (default: all)");
-    private static final Option QUICK =
-            Option.flag("--quick", "one run of the four main workloads, with ks-tuned as the only peer");
-    private static final Option RUNS = Option.value("--runs", "N", "runs of each engine on each workload (default: 3)");
-    private static final Option ENGINES =
-            Option.values("--engines", "NAME", "the engines to run, or 'all' (default: depends on the workload)");
-    private static final Option SECONDS =
-            Option.value("--seconds", "N", "length of a measurement; warm-up takes twice as long (default: 5)");
-    private static final Option SCALE = Option.value("--scale", "PERCENT", "size of the inputs (default: 100)");
-    private static final Option JVM =
-            Option.values("--jvm", "OPTION", "options for the measured JVM, such as a profiler");
-    private static final Option SET = Option.values("--set", "KEY=VALUE", "settings for the measured engines");
-    private static final Option DATA =
-            Option.value("--data", "DIR", "parent of the temporary directory (default: data in the project)");
+@Command(
+        name = "examples/run bench",
+        header = "Compares Streamwright with Kafka Streams, Apache Flink and plain Kafka clients.",
+        description = """
+                Prints Markdown tables; progress goes to standard error. docs/benchmarks.md describes the method.
+                """)
+public final class BenchJob extends Job {
+
+    @Parameters(paramLabel = "WORKLOAD", description = "${COMPLETION-CANDIDATES} (default: all).")
+    List<Workload> workloadArguments = new ArrayList<>();
+
+    @Option(names = "--workloads", paramLabel = "WORKLOAD", arity = "1..*", description = "The same as WORKLOAD.")
+    List<Workload> workloadOptions = new ArrayList<>();
+
+    @Option(names = "--quick", description = "One run of the four main workloads, with ks-tuned as the only peer.")
+    boolean quick;
+
+    @Option(names = "--runs", paramLabel = "N", description = "Runs of each engine on each workload (default: 3).")
+    @Between(max = 100)
+    Optional<Integer> runCount = Optional.empty();
+
+    @Option(
+            names = "--engines",
+            paramLabel = "NAME",
+            arity = "1..*",
+            description = "The engines to run, or 'all' (default: depends on the workload).")
+    List<String> engineNames = new ArrayList<>();
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "The length of a measurement; warm-up takes twice as long (default: 5).")
+    @Between(max = 600)
+    int seconds = 5;
+
+    @Option(names = "--scale", paramLabel = "PERCENT", description = "The size of the inputs (default: 100).")
+    @Between(max = 2000)
+    int scale = 100;
+
+    @Option(
+            names = "--jvm",
+            paramLabel = "OPTION",
+            arity = "1..*",
+            description = "Options for the measured JVM, such as a profiler.")
+    List<String> jvmOptions = new ArrayList<>();
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            arity = "1..*",
+            description = "Settings for the measured engines.")
+    Map<String, String> settings = new HashMap<>();
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "The parent of the temporary directory (default: data in the project).")
+    Optional<Path> data = Optional.empty();
+
+    public BenchJob(Console console) {
+        super(console);
+    }
 
     public static void main(String[] args) {
-        List<String> words = new ArrayList<>(List.of(args));
-        if (!words.isEmpty() && !words.get(0).startsWith("-")) {
-            words.add(0, WORKLOADS.name());
-        }
-        System.exit(Main.launch(new BenchJob(), words));
+        Console console = Console.ofProcess();
+        CommandLine command = new CommandLine(new BenchJob(console));
+        command.getCommandSpec().usageMessage().footer("%nEngines: " + List.of(Engine.values()));
+        System.exit(Launcher.run(command, console.streams(), args));
     }
 
     @Override
-    public String name() {
-        return "bench";
-    }
-
-    @Override
-    public String summary() {
-        return "compares Streamwright with Kafka Streams, Apache Flink and plain Kafka clients";
-    }
-
-    @Override
-    public String description() {
-        return "Prints Markdown tables; progress goes to standard error. docs/benchmarks.md describes the method.\nWorkloads: "
-                + List.of(Workload.values()) + "\nEngines: " + List.of(Engine.values());
-    }
-
-    @Override
-    public List<Option> options() {
-        return List.of(WORKLOADS, QUICK, RUNS, ENGINES, SECONDS, SCALE, JVM, SET, DATA);
-    }
-
-    @Override
-    public boolean run(Arguments arguments, Console console) throws IOException, InterruptedException {
-        Map<Workload, List<Engine>> plan = plan(arguments);
-        int runs = (int) arguments.number(RUNS, 1, 100).orElse(arguments.has(QUICK) ? 1 : 3);
-        int seconds = (int) arguments.number(SECONDS, 1, 600).orElse(5);
-        int scale = (int) arguments.number(SCALE, 1, 2000).orElse(100);
-        Map<String, String> settings = settings(arguments);
-        Path parent = arguments
-                .text(DATA)
-                .map(Path::of)
-                .orElse(console.home().resolve("data"))
-                .toAbsolutePath();
+    protected boolean run() throws IOException, InterruptedException {
+        Map<Workload, List<Engine>> plan = plan();
+        int runs = runCount.orElse(quick ? 1 : 3);
+        Path parent = data.orElse(console.home().resolve("data")).toAbsolutePath();
         Path directory = Files.createTempDirectory(Files.createDirectories(parent), "bench-");
         console.say(
                 "%d cores, %s %s, Java %s; runs: %d, seconds: %d, scale: %d %%",
@@ -88,7 +108,7 @@ public final class BenchJob implements Job {
                 runs,
                 seconds,
                 scale);
-        try (Testbed testbed = new Testbed(directory, arguments.texts(JVM), settings, seconds)) {
+        try (Testbed testbed = new Testbed(directory, jvmOptions, settings, seconds)) {
             Suite suite = new Suite(testbed, console, runs, scale);
             if (plan.values().stream()
                             .flatMap(List::stream)
@@ -104,15 +124,16 @@ public final class BenchJob implements Job {
         }
     }
 
-    private static Map<Workload, List<Engine>> plan(Arguments arguments) {
-        List<Workload> workloads = named(arguments.texts(WORKLOADS), Workload.values(), "workload");
-        List<Engine> chosen = arguments.texts(ENGINES).equals(List.of("all"))
+    private Map<Workload, List<Engine>> plan() {
+        List<Workload> workloads = Stream.concat(workloadArguments.stream(), workloadOptions.stream())
+                .toList();
+        List<Engine> chosen = engineNames.equals(List.of("all"))
                 ? List.of(Engine.values())
-                : named(arguments.texts(ENGINES), Engine.values(), "engine");
+                : engineNames.stream().distinct().map(BenchJob::engine).toList();
         if (workloads.isEmpty()) {
-            workloads = arguments.has(QUICK) ? Workload.QUICK : List.of(Workload.values());
+            workloads = quick ? Workload.QUICK : List.of(Workload.values());
         }
-        if (chosen.isEmpty() && arguments.has(QUICK)) {
+        if (chosen.isEmpty() && quick) {
             chosen = List.of(Engine.KS_TUNED, Engine.STREAMWRIGHT_KAFKA, Engine.STREAMWRIGHT_EMBEDDED);
         }
         Map<Workload, List<Engine>> plan = new EnumMap<>(Workload.class);
@@ -127,26 +148,11 @@ public final class BenchJob implements Job {
         return plan;
     }
 
-    private static <T> List<T> named(List<String> names, T[] known, String kind) {
-        return names.stream()
-                .distinct()
-                .map(name -> Stream.of(known)
-                        .filter(value -> value.toString().equals(name))
-                        .findFirst()
-                        .orElseThrow(() -> new UsageException(
-                                "unknown " + kind + " '" + name + "'; choose from " + Arrays.toString(known))))
-                .toList();
-    }
-
-    private static Map<String, String> settings(Arguments arguments) {
-        Map<String, String> settings = new HashMap<>();
-        for (String setting : arguments.texts(SET)) {
-            int equals = setting.indexOf('=');
-            if (equals < 1) {
-                throw new UsageException("--set takes KEY=VALUE, not '" + setting + "'");
-            }
-            settings.put(setting.substring(0, equals), setting.substring(equals + 1));
-        }
-        return settings;
+    private static Engine engine(String name) {
+        return Stream.of(Engine.values())
+                .filter(engine -> engine.toString().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new UsageException("unknown engine '" + name + "'; choose from " + List.of(Engine.values())));
     }
 }
