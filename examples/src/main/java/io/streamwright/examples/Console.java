@@ -33,7 +33,7 @@ public record Console(Path home, boolean terminal, boolean redirected, StandardS
     }
 
     /** Prints a line, formatted as by {@link String#format} in the root locale. */
-    public void say(String format, Object... values) {
+    public void printLine(String format, Object... values) {
         out().println(String.format(Locale.ROOT, format, values));
         out().flush();
     }

@@ -51,14 +51,14 @@ public final class Progress {
         return System.nanoTime() - shownNanos >= interval.toNanos();
     }
 
-    void show(String doing, AppProgress progress) {
+    void show(String activity, AppProgress progress) {
         long now = System.nanoTime();
         double seconds = Math.max(1, now - shownNanos) / 1e9;
         String line = String.format(
                 Locale.ROOT,
                 "%5.1f s  %s  records %,d  rate %,.0f/s  lag %,d  transactions %,d",
                 (now - startNanos) / 1e9,
-                doing,
+                activity,
                 progress.records(),
                 (progress.records() - shownRecords) / seconds,
                 progress.lagRecords(),

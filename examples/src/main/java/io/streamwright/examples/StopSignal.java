@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 /** Notifies a job of Ctrl-C or SIGTERM, and delays JVM shutdown until the job has finished. Thread-safe. */
 public final class StopSignal implements AutoCloseable {
     /** The maximum time by which shutdown is delayed. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final CountDownLatch given = new CountDownLatch(1);
-    private final CountDownLatch obeyed = new CountDownLatch(1);
-    private final Thread hook = new Thread(this::give, "stop-signal");
+    private final CountDownLatch fired = new CountDownLatch(1);
+    private final CountDownLatch finished = new CountDownLatch(1);
+    private final Thread hook = new Thread(this::fire, "stop-signal");
 
     private StopSignal() {}
 
@@ -22,11 +22,11 @@ public final class StopSignal implements AutoCloseable {
         return signal;
     }
 
-    private void give() {
-        given.countDown();
+    private void fire() {
+        fired.countDown();
         try {
-            if (!obeyed.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-                System.err.println("the job has not ended in " + PATIENCE.toSeconds() + " s, and is ended");
+            if (!finished.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                System.err.println("the job did not stop within " + TIMEOUT.toSeconds() + " s; exiting");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -34,20 +34,20 @@ public final class StopSignal implements AutoCloseable {
     }
 
     /** Returns whether the signal has fired. */
-    public boolean isGiven() {
-        return given.getCount() == 0;
+    public boolean hasFired() {
+        return fired.getCount() == 0;
     }
 
     /** Waits for the signal; returns false on timeout. */
     public boolean await(Duration timeout) throws InterruptedException {
-        return given.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return fired.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Marks the job as finished, which allows the JVM to exit. */
     @Override
     public void close() {
-        obeyed.countDown();
-        if (!isGiven()) {
+        finished.countDown();
+        if (!hasFired()) {
             try {
                 Runtime.getRuntime().removeShutdownHook(hook);
             } catch (IllegalStateException e) {

@@ -31,14 +31,14 @@ public final class WatchedApp implements AutoCloseable {
     /**
      * Updates the progress display if an update is due. Call this periodically while producing input.
      *
-     * @param doing a short label for the current activity
+     * @param activity a short label for the current activity
      * @throws StreamsException if the application has failed
      */
-    public void look(String doing) {
+    public void updateProgress(String activity) {
         throwFailure();
         if (progress.isDue()) {
             last = read();
-            progress.show(doing, last);
+            progress.show(activity, last);
         }
     }
 
@@ -63,8 +63,8 @@ public final class WatchedApp implements AutoCloseable {
      *
      * @throws StreamsException if the application fails
      */
-    public void finish(String doing) throws InterruptedException {
-        var unused = finish(doing, () -> false);
+    public void finish(String activity) throws InterruptedException {
+        var unused = finish(activity, () -> false);
     }
 
     /**
@@ -73,12 +73,12 @@ public final class WatchedApp implements AutoCloseable {
      * @param isStopped polled periodically; true cancels the wait
      * @return whether all input is processed and committed
      */
-    public boolean finish(String doing, BooleanSupplier isStopped) throws InterruptedException {
+    public boolean finish(String activity, BooleanSupplier isStopped) throws InterruptedException {
         while (!app.awaitCaughtUp(progress.interval())) {
             if (isStopped.getAsBoolean()) {
                 return false;
             }
-            look(doing);
+            updateProgress(activity);
         }
         last = read();
         return true;
@@ -98,7 +98,7 @@ public final class WatchedApp implements AutoCloseable {
     public void close() {
         progress.end();
         if (!app.close(CLOSE_TIMEOUT)) {
-            throw new StreamsException("the application did not end within " + CLOSE_TIMEOUT.toSeconds() + " s");
+            throw new StreamsException("the application did not stop within " + CLOSE_TIMEOUT.toSeconds() + " s");
         }
         throwFailure();
     }

@@ -56,8 +56,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
         TopicSpec spec = client.topics()
                 .describe(topic)
                 .orElseThrow(() -> new UnknownTopicOrPartitionException(
-                        "no topic " + topic + ": nothing has created it; the log has "
-                                + client.topics().names()));
+                        "no topic " + topic + "; the log has " + client.topics().names()));
         this.reader = client.openReader(ReaderOptions.DEFAULT);
         assignUpTo(spec.partitions());
     }

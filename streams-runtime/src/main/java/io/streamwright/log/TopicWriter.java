@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class TopicWriter<K, V> implements AutoCloseable {
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
-    private static final AtomicLong NAMELESS = new AtomicLong();
+    private static final AtomicLong GENERATED_IDS = new AtomicLong();
 
     private final LogClient client;
     private final boolean ownsClient;
@@ -80,7 +80,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     public static <K, V> TopicWriter<K, V> open(
             String address, String topic, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
         String name = "writer-" + topic + "-" + ProcessHandle.current().pid() + "-"
-                + Clock.system().nowMs() + "-" + NAMELESS.incrementAndGet();
+                + Clock.system().nowMs() + "-" + GENERATED_IDS.incrementAndGet();
         return open(address, topic, keySerializer, valueSerializer, name);
     }
 
@@ -153,7 +153,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         try {
             writer.append(target.partitionOf(keyBytes, valueBytes), timestamp, keyBytes, valueBytes, headers.toArray());
         } catch (KafkaException failure) {
-            throw abandoned(failure);
+            throw abortAfter(failure);
         }
         transaction.add(keyBytes, valueBytes);
         if (transaction.isLarge()) {
@@ -162,7 +162,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     private void beginUnlessOpen() {
-        abortWhatFailed();
+        retryPendingAbort();
         if (!transaction.open) {
             target.refreshPartitions(client.topics());
             writer.begin();
@@ -177,14 +177,14 @@ public final class TopicWriter<K, V> implements AutoCloseable {
      */
     public void commit() {
         owner.check();
-        abortWhatFailed();
+        retryPendingAbort();
         if (!transaction.open) {
             return;
         }
         try {
             await(writer.commit());
         } catch (KafkaException failure) {
-            throw abandoned(failure);
+            throw abortAfter(failure);
         }
         transaction.reset();
         target.nextKeylessPartition();
@@ -205,7 +205,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         try {
             positions.add(writer, position);
         } catch (KafkaException failure) {
-            throw abandoned(failure);
+            throw abortAfter(failure);
         }
         commit();
         positions.committed();
@@ -225,7 +225,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /** Aborts the transaction so that the writer stays usable, and returns the failure. */
-    private KafkaException abandoned(KafkaException failure) {
+    private KafkaException abortAfter(KafkaException failure) {
         transaction.failed(failure);
         try {
             abort(failure);
@@ -241,9 +241,9 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /** Retries a failed abort, which must succeed before the next transaction can begin. */
-    private void abortWhatFailed() {
+    private void retryPendingAbort() {
         checkUsable();
-        KafkaException failure = transaction.abortOwedFor;
+        KafkaException failure = transaction.abortPendingFor;
         if (failure == null) {
             return;
         }
@@ -261,7 +261,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     private void abort(KafkaException failure) {
         try {
             await(writer.abort());
-            transaction.abortOwedFor = null;
+            transaction.abortPendingFor = null;
         } catch (KafkaException abortFailure) {
             if (LogErrors.isFenced(abortFailure)) {
                 transaction.lost = failure;
@@ -280,8 +280,8 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         if (failure != null) {
             throw new KafkaException(
                     "writer " + writerId + " of topic " + target.topic
-                            + " cannot go on after a failure, and what it last tried to commit may be committed or not:"
-                            + " open the writer again and ask for its position",
+                            + " cannot continue after a failure, and its last commit may or may not have succeeded:"
+                            + " reopen the writer and check its position",
                     failure);
         }
     }
@@ -296,8 +296,8 @@ public final class TopicWriter<K, V> implements AutoCloseable {
             throw new KafkaException("the log failed", failure.getCause());
         } catch (java.util.concurrent.TimeoutException noReply) {
             throw new TimeoutException(
-                    "no reply of the log within " + REPLY_TIMEOUT
-                            + ": the transaction's outcome is unknown; open the writer again and ask for its position",
+                    "no response from the log within " + REPLY_TIMEOUT
+                            + ": the transaction's outcome is unknown; reopen the writer and check its position",
                     noReply);
         } catch (InterruptedException interrupt) {
             throw new InterruptException(interrupt);
@@ -313,15 +313,15 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     public void close() {
         try (LogClient ownClient = ownsClient ? client : null;
                 TransactionalWriter ownWriter = writer) {
-            endLast();
+            endLastTransaction();
         }
     }
 
-    private void endLast() {
+    private void endLastTransaction() {
         if (transaction.lost != null) {
             return;
         }
-        abortWhatFailed();
+        retryPendingAbort();
         if (!transaction.positionsUsed) {
             commit();
         } else if (transaction.open) {
@@ -335,7 +335,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
 
         private boolean open;
         /** The failure for which an abort is still needed; null if none is. */
-        private @Nullable KafkaException abortOwedFor;
+        private @Nullable KafkaException abortPendingFor;
         /** The failure that left this writer unable to commit or abort; null while it is usable. */
         private @Nullable KafkaException lost;
 
@@ -357,7 +357,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
 
         void failed(KafkaException failure) {
             reset();
-            abortOwedFor = failure;
+            abortPendingFor = failure;
         }
 
         void reset() {

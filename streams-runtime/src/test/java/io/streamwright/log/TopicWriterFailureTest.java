@@ -90,7 +90,7 @@ final class TopicWriterFailureTest {
                     writer::committedPosition)) {
                 assertThatThrownBy(call::run)
                         .isInstanceOf(KafkaException.class)
-                        .hasMessageContainingAll(WRITER, TOPIC, "open the writer again and ask for its position")
+                        .hasMessageContainingAll(WRITER, TOPIC, "reopen the writer and check its position")
                         .hasCause(lostResponse);
             }
         }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
                 """)
 public final class BrokerJob extends Job {
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
     @Option(names = "--port", paramLabel = "N", description = "The port, on 127.0.0.1 only (default: 9092).")
     @Between(max = 65_535)
@@ -40,17 +40,17 @@ public final class BrokerJob extends Job {
         Path directory = DataDirectory.create(data, console, "broker").path();
         try (StopSignal stop = StopSignal.ofProcess();
                 LocalBroker broker = LocalBroker.start(directory, port)) {
-            console.say("a broker of Apache Kafka runs at %s; its data is in %s", broker.address(), directory);
-            console.say("try it:   examples/run word-count --bootstrap-server %s", broker.address());
-            console.say("stop it:  Ctrl-C");
-            while (!stop.await(LOOK_AGAIN)) {
+            console.printLine("a Kafka broker is running at %s; its data is in %s", broker.address(), directory);
+            console.printLine("try it:   examples/run word-count --bootstrap-server %s", broker.address());
+            console.printLine("stop it:  Ctrl-C");
+            while (!stop.await(CHECK_INTERVAL)) {
                 if (broker.awaitEnd(Duration.ZERO)) {
-                    throw new IllegalStateException(
-                            "the broker has ended; the end of its log " + broker.logFile() + ": " + broker.lastWords());
+                    throw new IllegalStateException("the broker has exited; the end of its log " + broker.logFile()
+                            + ": " + broker.lastOutput());
                 }
             }
             broker.stop();
-            console.say("the broker is stopped");
+            console.printLine("the broker is stopped");
             return true;
         }
     }

@@ -23,7 +23,7 @@ final class BrokerMain {
 
     /** Runs a broker. The arguments are its properties file and its data directory. */
     public static void main(String[] arguments) throws ReflectiveOperationException {
-        Thread parent = new Thread(BrokerMain::obeyParent, "parent");
+        Thread parent = new Thread(BrokerMain::watchParent, "parent");
         parent.setDaemon(true);
         parent.start();
         if (!Files.exists(Path.of(arguments[1]).resolve("meta.properties"))) {
@@ -43,13 +43,13 @@ final class BrokerMain {
         }
     }
 
-    private static void obeyParent() {
-        try (BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
-            if (STOP.equals(orders.readLine())) {
+    private static void watchParent() {
+        try (BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
+            if (STOP.equals(commands.readLine())) {
                 System.exit(0);
             }
         } catch (IOException e) {
-            System.err.println("the parent cannot be heard any more: " + e);
+            System.err.println("cannot read from the parent process: " + e);
         }
         Runtime.getRuntime().halt(1);
     }

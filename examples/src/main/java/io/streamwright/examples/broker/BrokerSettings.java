@@ -12,7 +12,7 @@ final class BrokerSettings {
     private static final String FOREVER = "-1";
 
     /** Settings that do not depend on ports or directories. */
-    private static final Map<String, String> ALONE = Map.ofEntries(
+    private static final Map<String, String> SINGLE_NODE = Map.ofEntries(
             Map.entry("process.roles", "broker,controller"),
             Map.entry("node.id", "1"),
             Map.entry("controller.listener.names", "CONTROLLER"),
@@ -45,13 +45,13 @@ final class BrokerSettings {
     static void write(Path file, Path data, int port, int controllerPort, Map<String, String> overrides)
             throws IOException {
         Properties settings = new Properties();
-        settings.putAll(ALONE);
+        settings.putAll(SINGLE_NODE);
         settings.putAll(overrides);
         settings.put("log.dirs", data.toString());
         settings.put("listeners", "PLAINTEXT://127.0.0.1:" + port + ",CONTROLLER://127.0.0.1:" + controllerPort);
         settings.put("controller.quorum.voters", "1@127.0.0.1:" + controllerPort);
         try (OutputStream out = Files.newOutputStream(file)) {
-            settings.store(out, "written anew at each start");
+            settings.store(out, "overwritten at each start");
         }
     }
 }

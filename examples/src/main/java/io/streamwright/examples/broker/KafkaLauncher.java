@@ -46,7 +46,8 @@ public final class KafkaLauncher {
             return Files.readString(written);
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "there is no class path of a broker in " + written + ": build the examples with examples/run", e);
+                    "cannot read the broker's class path from " + written + ": build the examples with examples/run",
+                    e);
         }
     }
 
@@ -58,7 +59,7 @@ public final class KafkaLauncher {
                     .getLocation()
                     .toURI());
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("the place of our classes has no path", e);
+            throw new IllegalStateException("cannot locate the classes of the examples", e);
         }
     }
 }

@@ -143,7 +143,7 @@ public final class LocalBroker implements AutoCloseable {
             if (awaitEnd(Duration.ofMillis(50)) || System.nanoTime() > deadline) {
                 kill();
                 throw new IllegalStateException(
-                        "the broker did not start; the end of its log " + logFile() + ": " + lastWords());
+                        "the broker did not start; the end of its log " + logFile() + ": " + lastOutput());
             }
         }
         try (LogClient client = Logs.open(address(), Map.of())) {
@@ -175,7 +175,7 @@ public final class LocalBroker implements AutoCloseable {
     }
 
     /** Returns the last lines of the broker's log output. */
-    public String lastWords() throws IOException {
+    public String lastOutput() throws IOException {
         List<String> lines = Files.readAllLines(logFile());
         return String.join(
                 System.lineSeparator(), lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size()));
@@ -187,9 +187,9 @@ public final class LocalBroker implements AutoCloseable {
     }
 
     /** Starts it again after {@link #stop} or {@link #kill}, with its data and at the same address, and waits until it serves clients. */
-    public void startAgain() throws IOException, InterruptedException {
+    public void restart() throws IOException, InterruptedException {
         if (process.isAlive()) {
-            throw new IllegalStateException("the broker at " + address() + " runs");
+            throw new IllegalStateException("the broker at " + address() + " is still running");
         }
         process = launch();
         awaitServing();
@@ -212,7 +212,7 @@ public final class LocalBroker implements AutoCloseable {
     public void kill() throws InterruptedException {
         process.destroyForcibly();
         if (!awaitEnd(STOP_LIMIT)) {
-            throw new IllegalStateException("the broker's process " + process.pid() + " cannot be ended");
+            throw new IllegalStateException("the broker's process " + process.pid() + " cannot be killed");
         }
     }
 

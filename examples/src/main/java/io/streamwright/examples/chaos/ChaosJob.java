@@ -88,57 +88,58 @@ public final class ChaosJob extends Job {
 
     @Override
     protected boolean run() throws IOException, InterruptedException {
-        Plan plan = schedule();
+        Schedule schedule = schedule();
         DataDirectory data = emptyDirectory();
-        boolean holds;
-        try (Books books = open(data)) {
-            console.say("killing the ledger %d times, seed %d, in %s", plan.kills, plan.seed, data.path());
+        boolean passed;
+        try (LedgerLog ledgerLog = open(data)) {
+            console.printLine(
+                    "killing the ledger %d times, seed %d, in %s", schedule.kills, schedule.seed, data.path());
             if (server.isPresent()) {
-                console.say("the broker at %s is not ours to restart: only ledgers are killed", books.place());
+                console.printLine("the broker at %s is not restarted: only ledgers are killed", ledgerLog.place());
             }
             long start = System.nanoTime();
-            try (Ledgers ledgers = new Ledgers(console, books, ledgerOptions(books), data.path())) {
-                plan.carryOut(ledgers, books, console);
+            try (Ledgers ledgers = new Ledgers(console, ledgerLog, ledgerOptions(ledgerLog), data.path())) {
+                schedule.execute(ledgers, ledgerLog, console);
                 ledgers.stopAll();
-                holds = ledgers.finish(List.of("--payments", "1"));
+                passed = ledgers.finish(List.of("--payments", "1"));
             }
-            holds &= books.audit(console);
-            console.say(
+            passed &= ledgerLog.audit(console);
+            console.printLine(
                     "%s after %d kills%s in %.0f s",
-                    holds ? "every check holds" : "A CHECK FAILED",
-                    plan.kills,
-                    books.mayRestart() ? " and " + plan.restarts + " restart(s) of the broker" : "",
+                    passed ? "all checks passed" : "A CHECK FAILED",
+                    schedule.kills,
+                    ledgerLog.mayRestart() ? " and " + schedule.restarts + " restart(s) of the broker" : "",
                     (System.nanoTime() - start) / 1e9);
-            if (!holds || keptDirectory.isPresent() || server.isPresent()) {
-                console.say("topics in %s", books.place());
+            if (!passed || keptDirectory.isPresent() || server.isPresent()) {
+                console.printLine("topics in %s", ledgerLog.place());
             }
         }
-        if (holds && keptDirectory.isEmpty()) {
+        if (passed && keptDirectory.isEmpty()) {
             delete(data.path());
         }
-        return holds;
+        return passed;
     }
 
-    private Plan schedule() {
+    private Schedule schedule() {
         if (kafka && server.isPresent()) {
             throw new UsageException("specify only one of --kafka and --bootstrap-server");
         }
         if (restarts.isPresent() && !kafka) {
             throw new UsageException("--restarts needs --kafka: no other broker can be restarted");
         }
-        return new Plan(
+        return new Schedule(
                 kills,
                 restarts.orElse(DEFAULT_RESTARTS),
                 seed,
                 rate.orElse(kafka || server.isPresent() ? DEFAULT_RATE_OF_KAFKA : DEFAULT_RATE));
     }
 
-    private Books open(DataDirectory data) throws IOException, InterruptedException {
+    private LedgerLog open(DataDirectory data) throws IOException, InterruptedException {
         if (kafka) {
-            return KafkaBooks.onBrokerOfOurs(data.path());
+            return KafkaLedgerLog.onLocalBroker(data.path());
         }
-        return server.<Books>map(address -> KafkaBooks.on(address, data.path()))
-                .orElseGet(() -> new EmbeddedBooks(data));
+        return server.<LedgerLog>map(address -> KafkaLedgerLog.on(address, data.path()))
+                .orElseGet(() -> new EmbeddedLedgerLog(data));
     }
 
     /** Returns an empty directory, since data from an earlier run could mask lost records. */
@@ -149,19 +150,18 @@ public final class ChaosJob extends Job {
         }
         try (Stream<Path> files = Files.list(data.path())) {
             if (files.findAny().isPresent()) {
-                throw new UsageException(
-                        "data directory " + data.path() + " is not empty; chaos begins with an empty one");
+                throw new UsageException("data directory " + data.path() + " is not empty; chaos needs an empty one");
             }
         }
         return data;
     }
 
-    private List<String> ledgerOptions(Books books) {
+    private List<String> ledgerOptions(LedgerLog ledgerLog) {
         List<String> options = new ArrayList<>(
                 List.of("--seed=" + seed, "--accounts=" + accounts, "--workers=" + workers, "--progress-ms=100"));
         partitions
                 .map(Object::toString)
-                .or(books::partitionsOfNewTopics)
+                .or(ledgerLog::partitionsOfNewTopics)
                 .ifPresent(count -> options.add("--partitions=" + count));
         if (Launcher.isVerbose()) {
             options.add("--verbose");
@@ -174,9 +174,9 @@ public final class ChaosJob extends Job {
      *
      * @param rate payments produced per second
      */
-    private record Plan(long kills, long restarts, long seed, long rate) {
+    private record Schedule(long kills, long restarts, long seed, long rate) {
 
-        void carryOut(Ledgers ledgers, Books books, Console console) throws IOException, InterruptedException {
+        void execute(Ledgers ledgers, LedgerLog ledgerLog, Console console) throws IOException, InterruptedException {
             SplittableRandom random = new SplittableRandom(seed);
             List<String> pace = List.of("--payments", ENDLESS, "--rate", String.valueOf(rate));
             ledgers.startMissing(pace);
@@ -185,20 +185,20 @@ public final class ChaosJob extends Job {
                 ledgers.killOne(random, number + " of " + kills);
                 ledgers.startMissing(pace);
                 // Spread the restarts evenly between the kills.
-                while (books.mayRestart() && restarted < (restarts + 1) * number / (kills + 1)) {
+                while (ledgerLog.mayRestart() && restarted < (restarts + 1) * number / (kills + 1)) {
                     restarted++;
-                    restart(books, restarted % 2 == 1, restarted + " of " + restarts, console);
+                    restart(ledgerLog, restarted % 2 == 1, restarted + " of " + restarts, console);
                 }
             }
         }
 
-        private static void restart(Books books, boolean byForce, String which, Console console)
+        private static void restart(LedgerLog ledgerLog, boolean kill, String which, Console console)
                 throws IOException, InterruptedException {
             long start = System.nanoTime();
-            books.restart(byForce);
-            console.say(
+            ledgerLog.restart(kill);
+            console.printLine(
                     "broker restart %s: %s, back after %.1f s",
-                    which, byForce ? "killed with SIGKILL" : "shut down in order", (System.nanoTime() - start) / 1e9);
+                    which, kill ? "killed with SIGKILL" : "shut down cleanly", (System.nanoTime() - start) / 1e9);
         }
     }
 

@@ -41,7 +41,7 @@ final class ChildOutput {
                 copy.newLine();
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read what the process prints", e);
+            throw new UncheckedIOException("cannot read the process's output", e);
         } finally {
             ended.countDown();
         }

@@ -16,7 +16,7 @@ final class LedgerProcess implements AutoCloseable {
     /** Options for fast startup, since the process is restarted often. */
     private static final List<String> JVM_OPTIONS = List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-    private static final Duration PROMPTLY = Duration.ofSeconds(30);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STOP = Duration.ofMinutes(2);
 
     private final Process process;
@@ -59,8 +59,8 @@ final class LedgerProcess implements AutoCloseable {
     }
 
     /** Waits for the moment, and returns whether the process still runs then. */
-    boolean await(KillMoment moment, Duration patience) throws InterruptedException {
-        return (moment.duringStart() || awaitWork(patience))
+    boolean await(KillMoment moment, Duration timeout) throws InterruptedException {
+        return (moment.duringStart() || awaitWork(timeout))
                 && !process.waitFor(moment.delay().toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -69,16 +69,16 @@ final class LedgerProcess implements AutoCloseable {
      *
      * @throws IllegalStateException on timeout
      */
-    boolean awaitWork(Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    boolean awaitWork(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!output.reported().await(100, TimeUnit.MILLISECONDS)) {
             if (!process.isAlive()) {
                 return false;
             }
             if (System.nanoTime() > deadline) {
                 throw new IllegalStateException(
-                        "the ledger's process " + process.pid() + " has not begun to work within "
-                                + patience.toSeconds() + " s; its last words: " + lastWords());
+                        "the ledger's process " + process.pid() + " did not start processing within "
+                                + timeout.toSeconds() + " s; its last output: " + lastOutput());
             }
         }
         return true;
@@ -98,7 +98,7 @@ final class LedgerProcess implements AutoCloseable {
     /** Kills the process with SIGKILL and waits until it is gone. */
     void kill() throws InterruptedException {
         sendKill();
-        awaitEnd(PROMPTLY);
+        awaitEnd(EXIT_TIMEOUT);
     }
 
     /** Uses the handle because {@link Process#destroyForcibly} would close the output before it is fully read. */
@@ -113,9 +113,9 @@ final class LedgerProcess implements AutoCloseable {
      */
     int awaitEnd(Duration timeout) throws InterruptedException {
         if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                || !output.ended().await(PROMPTLY.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new IllegalStateException("the ledger's process " + process.pid() + " did not end within "
-                    + timeout.toSeconds() + " s; its last words: " + lastWords());
+                || !output.ended().await(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw new IllegalStateException("the ledger's process " + process.pid() + " did not stop within "
+                    + timeout.toSeconds() + " s; its last output: " + lastOutput());
         }
         return process.exitValue();
     }
@@ -131,7 +131,7 @@ final class LedgerProcess implements AutoCloseable {
     }
 
     /** Returns the last lines of output. */
-    String lastWords() {
+    String lastOutput() {
         return String.join(System.lineSeparator(), output.tail());
     }
 

@@ -12,11 +12,11 @@ import java.util.TreeMap;
 
 /** The ledger processes of a chaos run. Confined to the job's thread. */
 final class Ledgers implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration FINISH = Duration.ofMinutes(15);
 
     private final Console console;
-    private final Books books;
+    private final LedgerLog ledgerLog;
     private final List<String> options;
     private final Path directory;
     private final Map<Integer, LedgerProcess> running = new TreeMap<>();
@@ -25,12 +25,12 @@ final class Ledgers implements AutoCloseable {
     /**
      * Creates the set without starting any process.
      *
-     * @param options options for every process, in addition to {@link Books#optionsOf}
+     * @param options options for every process, in addition to {@link LedgerLog#optionsOf}
      * @param directory the directory for the processes' output files
      */
-    Ledgers(Console console, Books books, List<String> options, Path directory) {
+    Ledgers(Console console, LedgerLog ledgerLog, List<String> options, Path directory) {
         this.console = console;
-        this.books = books;
+        this.ledgerLog = ledgerLog;
         this.options = List.copyOf(options);
         this.directory = directory;
     }
@@ -42,11 +42,11 @@ final class Ledgers implements AutoCloseable {
      */
     void startMissing(List<String> pace) throws IOException, InterruptedException {
         boolean first = running.isEmpty();
-        for (int number = 0; number < books.ledgers(); number++) {
+        for (int number = 0; number < ledgerLog.ledgers(); number++) {
             if (!running.containsKey(number)) {
                 start(number, pace);
             }
-            if (first && books.ledgers() > 1) {
+            if (first && ledgerLog.ledgers() > 1) {
                 awaitWork(number); // it creates the topics that the others need
                 first = false;
             }
@@ -54,7 +54,7 @@ final class Ledgers implements AutoCloseable {
     }
 
     private LedgerProcess start(int number, List<String> pace) throws IOException {
-        List<String> all = new ArrayList<>(books.optionsOf(number));
+        List<String> all = new ArrayList<>(ledgerLog.optionsOf(number));
         all.addAll(options);
         all.addAll(pace);
         LedgerProcess started = LedgerProcess.start(console.home(), all, directory, "ledger-" + (number + 1));
@@ -66,26 +66,26 @@ final class Ledgers implements AutoCloseable {
     /** Kills either the newest process during its startup, or a random one while it is processing. */
     void killOne(SplittableRandom random, String which) throws InterruptedException {
         KillMoment moment = KillMoment.draw(random);
-        int victim = moment.duringStart() ? lastStarted : random.nextInt(books.ledgers());
+        int victim = moment.duringStart() ? lastStarted : random.nextInt(ledgerLog.ledgers());
         LedgerProcess ledger = process(victim);
-        requireAlive(ledger.await(moment, PATIENCE), victim, "kill " + which);
+        requireAlive(ledger.await(moment, TIMEOUT), victim, "kill " + which);
         requireAllAlive("kill " + which);
         double age = ledger.ageSeconds();
         ledger.kill();
         running.remove(victim);
-        console.say(
+        console.printLine(
                 "kill %s: %s%.2f s after its start; %s",
                 which,
-                books.ledgers() == 1 ? "" : "ledger " + (victim + 1) + ", ",
+                ledgerLog.ledgers() == 1 ? "" : "ledger " + (victim + 1) + ", ",
                 age,
-                ledger.lastReport().map(String::strip).orElse("it had not begun to work"));
+                ledger.lastReport().map(String::strip).orElse("it had not started processing"));
         ledger.close();
     }
 
     private LedgerProcess process(int number) {
         LedgerProcess process = running.get(number);
         if (process == null) {
-            throw new IllegalStateException("ledger " + (number + 1) + " does not run");
+            throw new IllegalStateException("ledger " + (number + 1) + " is not running");
         }
         return process;
     }
@@ -97,12 +97,12 @@ final class Ledgers implements AutoCloseable {
     private void requireAlive(boolean alive, int number, String before) {
         if (!alive) {
             throw new IllegalStateException("ledger " + (number + 1) + " ended before " + before + ": "
-                    + process(number).lastWords());
+                    + process(number).lastOutput());
         }
     }
 
     private void awaitWork(int number) throws InterruptedException {
-        requireAlive(process(number).awaitWork(PATIENCE), number, "it began to work");
+        requireAlive(process(number).awaitWork(TIMEOUT), number, "it started processing");
     }
 
     /** Shuts each process down cleanly once it has reported progress. */
@@ -112,7 +112,7 @@ final class Ledgers implements AutoCloseable {
             LedgerProcess ledger = process(number);
             if (!ledger.stop()) {
                 throw new IllegalStateException(
-                        "ledger " + (number + 1) + " did not stop in order: " + ledger.lastWords());
+                        "ledger " + (number + 1) + " did not stop cleanly: " + ledger.lastOutput());
             }
             running.remove(number);
             ledger.close();
@@ -123,9 +123,10 @@ final class Ledgers implements AutoCloseable {
     boolean finish(List<String> pace) throws IOException, InterruptedException {
         LedgerProcess ledger = start(0, pace);
         int exitCode = ledger.awaitEnd(FINISH);
-        console.say("the ledger finished with exit code %d, %.1f s after its start", exitCode, ledger.ageSeconds());
+        console.printLine(
+                "the ledger finished with exit code %d, %.1f s after its start", exitCode, ledger.ageSeconds());
         if (exitCode != 0) {
-            console.say("its last words:%n%s", ledger.lastWords());
+            console.printLine("its last output:%n%s", ledger.lastOutput());
         }
         return exitCode == 0;
     }

@@ -14,25 +14,25 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 /**
  * A record from the dead letter topic.
  *
- * @param place the topic, partition and offset of the failed record
+ * @param source the topic, partition and offset of the failed record
  * @param exception the exception's class name
  * @param reason the exception's message
  * @param line the original input line
  */
-record DeadLetter(String place, String exception, String reason, String line) {
+record DeadLetter(String source, String exception, String reason, String line) {
     private static final String HEADER = "__streams.errors.";
 
     /** Reads all committed dead letters of a topic. */
     static List<DeadLetter> readAll(LogClient log, String topic) {
-        List<DeadLetter> letters = new ArrayList<>();
+        List<DeadLetter> records = new ArrayList<>();
         try (TopicReader<byte[], String> reader =
                 TopicReader.open(log, topic, new ByteArrayDeserializer(), new StringDeserializer())) {
             for (ConsumerRecord<byte[], String> record : reader.readAll()) {
-                String place = text(record, "topic") + "-" + text(record, "partition") + "@" + text(record, "offset");
-                letters.add(new DeadLetter(place, text(record, "exception"), text(record, "message"), record.value()));
+                String source = text(record, "topic") + "-" + text(record, "partition") + "@" + text(record, "offset");
+                records.add(new DeadLetter(source, text(record, "exception"), text(record, "message"), record.value()));
             }
         }
-        return letters;
+        return records;
     }
 
     private static String text(ConsumerRecord<?, ?> record, String name) {

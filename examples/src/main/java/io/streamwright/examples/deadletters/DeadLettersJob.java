@@ -40,7 +40,7 @@ import picocli.CommandLine.Mixin;
 public final class DeadLettersJob extends Job {
 
     private static final int TOP = 5;
-    private static final int MOST_SHOWN = 20;
+    private static final int MAX_SHOWN = 20;
     private static final int LINE_WIDTH = 60;
 
     @Mixin
@@ -73,10 +73,10 @@ public final class DeadLettersJob extends Job {
                 lines = file.copyTo(log, QuakeTopology.LINES, line -> null);
                 app.finish("reading");
             }
-            console.say(
+            console.printLine(
                     "%s: %,d lines, %,d of them new", file.path(), file.lines().size(), lines);
             boolean right = report(log);
-            console.say(
+            console.printLine(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", QuakeTopology.TOPICS), partitions, data.logAddress());
             return right;
@@ -85,23 +85,23 @@ public final class DeadLettersJob extends Job {
 
     private boolean report(LogClient log) {
         List<DeadLetter> letters = DeadLetter.readAll(log, QuakeTopology.DEAD_LETTERS);
-        console.say("");
-        console.say("dead letters:");
+        console.printLine("");
+        console.printLine("dead letters:");
         letters.stream()
-                .limit(MOST_SHOWN)
-                .forEach(letter ->
-                        console.say("  %s  %s%n      %s", letter.place(), letter.reason(), shortened(letter.line())));
-        if (letters.size() > MOST_SHOWN) {
-            console.say("  and %,d more", letters.size() - MOST_SHOWN);
+                .limit(MAX_SHOWN)
+                .forEach(letter -> console.printLine(
+                        "  %s  %s%n      %s", letter.source(), letter.reason(), shortened(letter.line())));
+        if (letters.size() > MAX_SHOWN) {
+            console.printLine("  and %,d more", letters.size() - MAX_SHOWN);
         }
-        console.say("");
-        console.say("the strongest earthquakes:");
+        console.printLine("");
+        console.printLine("the strongest earthquakes:");
         strongest(log).entrySet().stream()
                 .sorted(Map.Entry.<String, Double>comparingByValue(Comparator.reverseOrder())
                         .thenComparing(Map.Entry.comparingByKey()))
                 .limit(TOP)
-                .forEach(quake -> console.say("  %4.1f  %s", quake.getValue(), quake.getKey()));
-        console.say("");
+                .forEach(quake -> console.printLine("  %4.1f  %s", quake.getValue(), quake.getKey()));
+        console.printLine("");
         return isComplete(log, letters);
     }
 
@@ -126,14 +126,14 @@ public final class DeadLettersJob extends Job {
     /** Checks that headers, quakes and dead letters add up to the input, with no duplicate dead letters. */
     private boolean isComplete(LogClient log, List<DeadLetter> letters) {
         List<String> lines = values(log, QuakeTopology.LINES);
-        long headings = lines.stream().filter(Quake::isHeading).count();
+        long headers = lines.stream().filter(Quake::isHeader).count();
         long quakes = values(log, QuakeTopology.QUAKES).size();
-        Set<String> places = new HashSet<>();
-        letters.forEach(letter -> places.add(letter.place()));
-        boolean complete = lines.size() == headings + quakes + letters.size() && places.size() == letters.size();
-        console.say(
-                "%s %,d lines: %,d processed, %,d dead letters, heading lines: %,d",
-                complete ? "ok:" : "FAILED:", lines.size(), quakes, letters.size(), headings);
+        Set<String> sources = new HashSet<>();
+        letters.forEach(letter -> sources.add(letter.source()));
+        boolean complete = lines.size() == headers + quakes + letters.size() && sources.size() == letters.size();
+        console.printLine(
+                "%s %,d lines: %,d processed, %,d dead letters, header lines: %,d",
+                complete ? "ok:" : "FAILED:", lines.size(), quakes, letters.size(), headers);
         return complete;
     }
 

@@ -59,7 +59,7 @@ final class QuakeTopology {
     /** Quakes are read and never written. */
     private static Serde<Quake> quakeSerde() {
         Serializer<Quake> none = (topic, quake) -> {
-            throw new UnsupportedOperationException("quakes are not written as such");
+            throw new UnsupportedOperationException("quakes are never serialized");
         };
         return Serdes.serdeFrom(none, new QuakeDeserializer());
     }

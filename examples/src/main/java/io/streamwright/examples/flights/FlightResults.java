@@ -40,7 +40,7 @@ record FlightResults(Map<String, Delays> usual, Map<AirportDay, Compared> days) 
     }
 
     /** Computes the expected results directly from the input topic. */
-    static FlightResults plain(LogClient log) {
+    static FlightResults expected(LogClient log) {
         Map<String, Delays> usual = new HashMap<>();
         Map<AirportDay, Delays> days = new TreeMap<>();
         try (TopicReader<String, String> reader =

@@ -33,7 +33,7 @@ public final class FlightsJob extends Job {
 
     private static final int SHOWN = 8;
     /** Days with fewer flights are not representative and are omitted from the report. */
-    private static final int FEWEST_FLIGHTS = 5;
+    private static final int MIN_FLIGHTS = 5;
 
     @Mixin
     CsvFileOption input = new CsvFileOption(console, "flights.csv");
@@ -60,58 +60,58 @@ public final class FlightsJob extends Job {
                         log, FlightsTopology.LINES, line -> Flight.parse(line).origin());
                 app.finish("reading");
             }
-            console.say(
+            console.printLine(
                     "%s: %,d flights, %,d of them new",
                     file.path(), file.lines().size(), lines);
-            boolean right = report(log);
-            console.say(
+            boolean matches = report(log);
+            console.printLine(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", FlightsTopology.TOPICS), partitions, data.logAddress());
-            return right;
+            return matches;
         }
     }
 
     private boolean report(LogClient log) {
         FlightResults results = FlightResults.read(log);
-        sayAirports(results.usual());
-        sayDays(results.days());
-        FlightResults plain = FlightResults.plain(log);
-        boolean right = results.equals(plain);
-        console.say(
-                "%s %,d flights: %,d airports and %,d days of airports %s",
-                right ? "ok:" : "FAILED:",
-                plain.flights(),
+        printAirports(results.usual());
+        printDays(results.days());
+        FlightResults expected = FlightResults.expected(log);
+        boolean matches = results.equals(expected);
+        console.printLine(
+                "%s %,d flights: %,d airports and %,d airport-days %s",
+                matches ? "ok:" : "FAILED:",
+                expected.flights(),
                 results.usual().size(),
                 results.days().size(),
-                right ? "equal a plain computation" : "are not those of a plain computation");
-        return right;
+                matches ? "match a batch computation" : "differ from a batch computation");
+        return matches;
     }
 
-    private void sayAirports(Map<String, Delays> usual) {
-        console.say("");
-        console.say("%-7s  %7s  %10s", "airport", "flights", "mean delay");
+    private void printAirports(Map<String, Delays> usual) {
+        console.printLine("");
+        console.printLine("%-7s  %7s  %10s", "airport", "flights", "mean delay");
         usual.entrySet().stream()
                 .sorted(Comparator.comparingLong((Map.Entry<String, Delays> entry) ->
                                 -entry.getValue().flights())
                         .thenComparing(Map.Entry.comparingByKey()))
                 .limit(SHOWN)
-                .forEach(entry -> console.say(
+                .forEach(entry -> console.printLine(
                         "%-7s  %,7d  %6.1f min",
                         entry.getKey(),
                         entry.getValue().flights(),
                         entry.getValue().mean()));
     }
 
-    private void sayDays(Map<AirportDay, Compared> days) {
-        console.say("");
-        console.say("%-7s  %-10s  %7s  %10s  %10s", "airport", "worst day", "flights", "mean delay", "usually");
+    private void printDays(Map<AirportDay, Compared> days) {
+        console.printLine("");
+        console.printLine("%-7s  %-10s  %7s  %10s  %10s", "airport", "worst day", "flights", "mean delay", "all days");
         days.entrySet().stream()
-                .filter(entry -> entry.getValue().day().flights() >= FEWEST_FLIGHTS)
+                .filter(entry -> entry.getValue().day().flights() >= MIN_FLIGHTS)
                 .sorted(Comparator.comparingDouble((Map.Entry<AirportDay, Compared> entry) ->
                                 -entry.getValue().excess())
                         .thenComparing(Map.Entry.comparingByKey()))
                 .limit(SHOWN)
-                .forEach(entry -> console.say(
+                .forEach(entry -> console.printLine(
                         "%-7s  %s  %,7d  %6.1f min  %6.1f min",
                         entry.getKey().airport(),
                         Instant.ofEpochMilli(entry.getKey().startMs())
@@ -120,6 +120,6 @@ public final class FlightsJob extends Job {
                         entry.getValue().day().flights(),
                         entry.getValue().day().mean(),
                         entry.getValue().usual().mean()));
-        console.say("");
+        console.printLine("");
     }
 }

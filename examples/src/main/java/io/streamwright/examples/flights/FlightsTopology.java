@@ -35,7 +35,7 @@ final class FlightsTopology {
 
     static final Duration DAY = Duration.ofDays(1);
     /** The grace period. The file is not sorted by time, so a flight may be months out of order. */
-    private static final Duration LATEST = Duration.ofDays(120);
+    private static final Duration GRACE = Duration.ofDays(120);
 
     static final Serde<Windowed<String>> AIRPORT_AND_DAY =
             WindowedSerdes.timeWindowedSerdeFrom(String.class, DAY.toMillis());
@@ -58,7 +58,7 @@ final class FlightsTopology {
                         .withValueSerde(Delays.serde()));
         usual.toStream().to(USUAL, Produced.with(Serdes.String(), Delays.serde()));
 
-        KTable<Windowed<String>, Delays> days = flights.windowedBy(TimeWindows.ofSizeAndGrace(DAY, LATEST))
+        KTable<Windowed<String>, Delays> days = flights.windowedBy(TimeWindows.ofSizeAndGrace(DAY, GRACE))
                 .aggregate(
                         () -> Delays.NONE,
                         (airport, flight, delays) -> delays.plus(flight),

@@ -1,5 +1,5 @@
 /**
- * Compares the delays of each airport and day with what is usual at that airport: a foreign-key join of tables. The main thread copies
+ * Compares the delays of each airport and day with that airport's average: a foreign-key join of tables. The main thread copies
  * lines from a file into a topic while the application's workers read them.
  */
 @NullMarked

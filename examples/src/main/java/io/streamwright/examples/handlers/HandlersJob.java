@@ -5,7 +5,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.Job;
-import io.streamwright.examples.handlers.RecordingHandler.Answer;
+import io.streamwright.examples.handlers.RecordingHandler.Handled;
 import io.streamwright.examples.handlers.TaskCalls.Counts;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
@@ -32,14 +32,14 @@ import picocli.CommandLine.Option;
         header = "Injects an error of each category and shows how the tasks recover.",
         description = """
                 Six tasks count sensor readings on an in-memory log. Five of them get an error, each of another category,
-                and a transaction.error.handler records the default response. The last error stops the application,
+                and a transaction.error.handler records the default response. The last error showShutdown the application,
                 which is then restarted. The exit code is 1 unless every reading is counted once. See docs/errors.md.
                 """)
 public final class HandlersJob extends Job {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** The task into which no error is injected. */
-    private static final int LUCKY = 0;
+    private static final int HEALTHY_TASK = 0;
 
     private static final int NOT_YET = -1;
 
@@ -63,78 +63,78 @@ public final class HandlersJob extends Job {
                 log.topics().create(new TopicSpec(topic, CountTopology.TASKS, Map.of()));
             }
             try (Readings readings = new Readings(log)) {
-                return new Show(CountTopology.settings(address, state), readings, console).run();
+                return new Demonstration(CountTopology.settings(address, state), readings, console).run();
             }
         }
     }
 
     /** One run of the job. Confined to the job's thread. */
-    private static final class Show {
+    private static final class Demonstration {
         private final Properties settings;
         private final Readings readings;
         private final Console console;
         private final FaultyLog log = new FaultyLog();
         private final TaskCalls calls = new TaskCalls(log);
-        private final RecordingHandler witness = new RecordingHandler();
+        private final RecordingHandler handler = new RecordingHandler();
 
-        Show(Properties settings, Readings readings, Console console) {
+        Demonstration(Properties settings, Readings readings, Console console) {
             this.settings = settings;
             this.readings = readings;
             this.console = console;
         }
 
         boolean run() throws InterruptedException {
-            console.say(
-                    "%d tasks count readings, each in a transaction of its own; task %s is left alone",
-                    CountTopology.TASKS, CountTopology.task(LUCKY));
+            console.printLine(
+                    "%d tasks count readings, each in a transaction of its own; task %s gets no error",
+                    CountTopology.TASKS, CountTopology.task(HEALTHY_TASK));
             try (StreamsApp app = newApp()) {
                 app.cleanUp();
                 app.start();
                 readings.write();
                 awaitCaughtUp(app);
-                for (InjectedError mishap : InjectedError.PASSING) {
-                    passes(mishap);
+                for (InjectedError error : InjectedError.RECOVERABLE) {
+                    showRecovery(error);
                 }
                 awaitCaughtUp(app);
-                console.say("");
-                console.say("all of them got over it: %,d readings are counted", readings.countedOnce());
+                console.printLine("");
+                console.printLine("all tasks recovered: %,d readings are counted", readings.countedOnce());
             }
-            stops(InjectedError.LASTING);
-            return isRight();
+            showShutdown(InjectedError.FATAL);
+            return verify();
         }
 
         private StreamsApp newApp() {
             StreamsApp app = new StreamsApp(CountTopology.topology(), settings, log);
-            app.setTransactionErrorHandler(witness);
+            app.setTransactionErrorHandler(handler);
             return app;
         }
 
         private static void awaitCaughtUp(StreamsApp app) throws InterruptedException {
-            if (!app.awaitCaughtUp(PATIENCE)) {
-                throw new StreamsException("the application has not caught up in " + PATIENCE.toSeconds() + " s");
+            if (!app.awaitCaughtUp(TIMEOUT)) {
+                throw new StreamsException("the application has not caught up in " + TIMEOUT.toSeconds() + " s");
             }
         }
 
         /** Injects a recoverable error, and produces input until every task has committed again. */
-        private void passes(InjectedError mishap) throws InterruptedException {
-            tell(mishap);
-            int asked = witness.answered();
+        private void showRecovery(InjectedError error) throws InterruptedException {
+            print(error);
+            int handledBefore = handler.handledCount();
             Counts before = calls.now();
-            Fault fault = mishap.strike(log);
-            int struckAt = NOT_YET;
+            Fault fault = error.inject(log);
+            int commitsAtFailure = NOT_YET;
             boolean over = false;
             while (!over) {
                 Counts round = calls.now();
                 readings.write();
-                calls.awaitCommit(LUCKY, round);
-                int commits = calls.now().commits().get(mishap.task());
-                over = struckAt != NOT_YET && commits > struckAt && haveAllCommittedSince(before);
-                if (struckAt == NOT_YET && fault.fired() == mishap.times()) {
-                    struckAt = commits;
+                calls.awaitCommit(HEALTHY_TASK, round);
+                int commits = calls.now().commits().get(error.task());
+                over = commitsAtFailure != NOT_YET && commits > commitsAtFailure && haveAllCommittedSince(before);
+                if (commitsAtFailure == NOT_YET && fault.fired() == error.times()) {
+                    commitsAtFailure = commits;
                 }
             }
-            tell(asked);
-            tell(mishap, before, calls.now());
+            print(handledBefore);
+            print(error, before, calls.now());
         }
 
         private boolean haveAllCommittedSince(Counts before) {
@@ -144,9 +144,9 @@ public final class HandlersJob extends Job {
         }
 
         /** Injects a fatal error, waits for the application to stop, then clears the fault and restarts it. */
-        private void stops(InjectedError mishap) throws InterruptedException {
-            tell(mishap);
-            int asked = witness.answered();
+        private void showShutdown(InjectedError error) throws InterruptedException {
+            print(error);
+            int handledBefore = handler.handledCount();
             Fault fault;
             try (StreamsApp app = newApp()) {
                 CountDownLatch ended = new CountDownLatch(1);
@@ -158,21 +158,20 @@ public final class HandlersJob extends Job {
                 app.start();
                 awaitCaughtUp(app);
                 Counts before = calls.now();
-                fault = mishap.strike(log);
+                fault = error.inject(log);
                 readings.write();
-                if (!ended.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-                    throw new StreamsException("the application has not stopped in " + PATIENCE.toSeconds() + " s");
+                if (!ended.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                    throw new StreamsException("the application has not stopped in " + TIMEOUT.toSeconds() + " s");
                 }
-                tell(asked);
-                tell(mishap, before, calls.now());
-                console.say(
+                print(handledBefore);
+                print(error, before, calls.now());
+                console.printLine(
                         "   the application stopped: %s",
-                        app.failure().map(Throwable::getMessage).orElse("why?"));
+                        app.failure().map(Throwable::getMessage).orElse("unknown cause"));
             }
-            console.say("");
-            console.say(
-                    "the right is given back, and the application is started again where it was: %,d of %,d readings"
-                            + " are counted",
+            console.printLine("");
+            console.printLine(
+                    "the ACL is restored, and the application restarts: %,d of %,d readings" + " are counted",
                     readings.countedOnce(), readings.written());
             fault.disarm();
             try (StreamsApp app = newApp()) {
@@ -181,40 +180,40 @@ public final class HandlersJob extends Job {
             }
         }
 
-        private void tell(InjectedError mishap) {
-            console.say("");
-            console.say("%d. %s: %s", mishap.task(), mishap.category(), mishap.story());
+        private void print(InjectedError error) {
+            console.printLine("");
+            console.printLine("%d. %s: %s", error.task(), error.category(), error.description());
         }
 
-        private void tell(int asked) {
-            for (Answer answer : witness.answersFrom(asked)) {
-                console.say("   %s", answer);
+        private void print(int handledBefore) {
+            for (Handled handled : handler.handledFrom(handledBefore)) {
+                console.printLine("   %s", handled);
             }
         }
 
-        private void tell(InjectedError mishap, Counts before, Counts after) {
-            int struck = mishap.task();
-            console.say(
-                    "   task %s meanwhile: %s aborted, %s opened anew",
-                    CountTopology.task(struck),
-                    after.aborts().get(struck) - before.aborts().get(struck),
-                    after.openings().get(struck) - before.openings().get(struck));
-            console.say(
+        private void print(InjectedError error, Counts before, Counts after) {
+            int failedTask = error.task();
+            console.printLine(
+                    "   task %s meanwhile: %s aborted, %s reopened",
+                    CountTopology.task(failedTask),
+                    after.aborts().get(failedTask) - before.aborts().get(failedTask),
+                    after.openings().get(failedTask) - before.openings().get(failedTask));
+            console.printLine(
                     "   the others committed: %s",
                     IntStream.range(0, CountTopology.TASKS)
-                            .filter(task -> task != struck)
+                            .filter(task -> task != failedTask)
                             .mapToObj(task -> CountTopology.task(task) + " +"
                                     + (after.commits().get(task)
                                             - before.commits().get(task)))
                             .collect(Collectors.joining(", ")));
         }
 
-        private boolean isRight() {
+        private boolean verify() {
             long once = readings.countedOnce();
             long counts = readings.counts();
             boolean right = once == readings.written() && counts == readings.written();
-            console.say(
-                    "%s %,d readings were written, %,d counts came out, %,d of them in order without gap or repetition",
+            console.printLine(
+                    "%s %,d readings were written, %,d counts were emitted, %,d of them in order without gaps or duplicates",
                     right ? "ok:" : "FAILED:", readings.written(), counts, once);
             return right;
         }

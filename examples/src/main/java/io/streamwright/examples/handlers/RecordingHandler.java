@@ -14,33 +14,33 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * <p>Thread-safe, since all workers call it.
  */
 final class RecordingHandler implements TransactionErrorHandler {
-    private final TransactionErrorHandler rules = new CategoryTransactionErrorHandler();
-    private final List<Answer> answers = new CopyOnWriteArrayList<>();
+    private final TransactionErrorHandler delegate = new CategoryTransactionErrorHandler();
+    private final List<Handled> handled = new CopyOnWriteArrayList<>();
 
     @Override
     public TransactionErrorResponse handle(TransactionErrorContext context) {
-        TransactionErrorResponse response = rules.handle(context);
-        answers.add(new Answer(context, response));
+        TransactionErrorResponse response = delegate.handle(context);
+        handled.add(new Handled(context, response));
         return response;
     }
 
     /** Returns the recorded responses in order, starting at {@code index}. */
-    List<Answer> answersFrom(int index) {
-        List<Answer> given = List.copyOf(answers);
+    List<Handled> handledFrom(int index) {
+        List<Handled> given = List.copyOf(handled);
         return given.subList(index, given.size());
     }
 
-    int answered() {
-        return answers.size();
+    int handledCount() {
+        return handled.size();
     }
 
     /** An error and the handler's response to it. */
-    record Answer(TransactionErrorContext question, TransactionErrorResponse response) {
+    record Handled(TransactionErrorContext context, TransactionErrorResponse response) {
         @Override
         public String toString() {
-            return "task " + question.taskId() + " failed with "
-                    + question.cause().getClass().getSimpleName() + ": " + question.category() + ", attempt "
-                    + question.attempt() + " -> " + response.action();
+            return "task " + context.taskId() + " failed with "
+                    + context.cause().getClass().getSimpleName() + ": " + context.category() + ", attempt "
+                    + context.attempt() + " -> " + response.action();
         }
     }
 }

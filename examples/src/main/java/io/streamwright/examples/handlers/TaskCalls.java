@@ -13,7 +13,7 @@ import java.util.List;
  * <p>Confined to the job's thread; the log updates the counters from its own threads.
  */
 final class TaskCalls {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final List<Fault> commits;
     private final List<Fault> aborts;
@@ -39,7 +39,7 @@ final class TaskCalls {
 
     /** Waits until the task has committed at least once since the snapshot {@code before}. */
     void awaitCommit(int task, Counts before) throws InterruptedException {
-        commits.get(task).awaitFired(before.commits().get(task) + 1, PATIENCE);
+        commits.get(task).awaitFired(before.commits().get(task) + 1, TIMEOUT);
     }
 
     Counts now() {

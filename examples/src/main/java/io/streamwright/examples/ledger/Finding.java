@@ -3,13 +3,13 @@ package io.streamwright.examples.ledger;
 /**
  * The result of one audit check.
  *
- * @param holds whether the check passed
- * @param what a description of the check with the observed numbers
+ * @param passed whether the check passed
+ * @param description a description of the check with the observed numbers
  */
-public record Finding(boolean holds, String what) {
+public record Finding(boolean passed, String description) {
 
     @Override
     public String toString() {
-        return (holds ? "ok      " : "FAILED  ") + what;
+        return (passed ? "ok      " : "FAILED  ") + description;
     }
 }

@@ -138,7 +138,7 @@ final class LedgerAudit {
         }
         return finding(
                 wrong == 0,
-                "balances: %,d accounts, %,d differ from the accepted payments booked anew",
+                "balances: %,d accounts, %,d differ from the sums of the accepted payments",
                 stored.size(),
                 wrong);
     }
@@ -152,10 +152,10 @@ final class LedgerAudit {
         long overdrawn = stored.entrySet().stream()
                 .filter(balance -> balance.getKey() != Payments.ISSUER && balance.getValue() < 0)
                 .count();
-        return finding(overdrawn == 0, "overdrawn accounts: %,d, beside the issuer", overdrawn);
+        return finding(overdrawn == 0, "overdrawn accounts: %,d, apart from the issuer", overdrawn);
     }
 
-    private static Finding finding(boolean holds, String format, Object... numbers) {
-        return new Finding(holds, String.format(Locale.ROOT, format, numbers));
+    private static Finding finding(boolean passed, String format, Object... numbers) {
+        return new Finding(passed, String.format(Locale.ROOT, format, numbers));
     }
 }

@@ -36,7 +36,7 @@ public final class LedgerJob extends Job {
             .toList();
 
     /** The last line printed after a clean shutdown on a stop signal. */
-    public static final String STOPPED = "stopped; run it again and it goes on where it was";
+    public static final String STOPPED = "stopped; run it again to resume";
 
     public static final int DEFAULT_ACCOUNTS = 1000;
     public static final int MAX_ACCOUNTS = 10_000_000;
@@ -81,22 +81,22 @@ public final class LedgerJob extends Job {
                 LogClient log = data.openLog("ledger")) {
             if (join) {
                 share(log, data, workers, progress, stop);
-                console.say(STOPPED);
+                console.printLine(STOPPED);
                 return true;
             }
             int partitions = options.createTopics(log, LedgerTopology.TOPICS);
             try (PaymentWriter writer = PaymentWriter.open(log, payments, rate)) {
-                console.say(
-                        "booking payments between %,d accounts, %,d of %,d written before, with %d workers",
+                console.printLine(
+                        "processing payments between %,d accounts, %,d of %,d written before, with %d workers",
                         payments.accounts(), Math.max(0, writer.written() - payments.openings()), total, workers);
                 long start = System.nanoTime();
-                AppProgress last = book(writer, payments.openings() + total, data, workers, progress, stop);
-                if (stop.isGiven()) {
-                    console.say(STOPPED);
+                AppProgress last = process(writer, payments.openings() + total, data, workers, progress, stop);
+                if (stop.hasFired()) {
+                    console.printLine(STOPPED);
                     return true;
                 }
                 double seconds = (System.nanoTime() - start) / 1e9;
-                console.say(
+                console.printLine(
                         "%,d records in %.1f s%s, %,d transactions, %,d aborted",
                         last.records(),
                         seconds,
@@ -104,7 +104,7 @@ public final class LedgerJob extends Job {
                         last.transactions(),
                         last.aborts());
             }
-            console.say(
+            console.printLine(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", LedgerTopology.TOPICS), partitions, data.logAddress());
             return audit(log, CommittedRecords.on(log), console);
@@ -120,7 +120,7 @@ public final class LedgerJob extends Job {
         }
         try (WatchedApp app = start(data, workers, progress)) {
             while (!stop.await(progress.interval())) {
-                app.look("sharing");
+                app.updateProgress("sharing");
             }
         }
     }
@@ -131,17 +131,17 @@ public final class LedgerJob extends Job {
     }
 
     /** Produces all payments and waits until they are processed or the stop signal fires. */
-    private static AppProgress book(
+    private static AppProgress process(
             PaymentWriter writer, long total, DataDirectory data, long workers, Progress progress, StopSignal stop)
             throws InterruptedException {
         try (WatchedApp app = start(data, workers, progress)) {
             // Accounts are opened before they pay, or their first payments would be rejected.
             if (writer.written() < writer.openings()) {
                 write(writer, writer.openings(), "opening accounts", app, stop);
-                app.finish("opening accounts", stop::isGiven);
+                app.finish("opening accounts", stop::hasFired);
             }
             write(writer, total, "writing", app, stop);
-            app.finish(doing("booking", writer.written()), stop::isGiven);
+            app.finish(activity("processing", writer.written()), stop::hasFired);
             return app.last();
         }
     }
@@ -149,12 +149,12 @@ public final class LedgerJob extends Job {
     private static void write(PaymentWriter writer, long total, String what, WatchedApp app, StopSignal stop)
             throws InterruptedException {
         writer.writeUpTo(total, written -> {
-            app.look(doing(what, written));
-            return !stop.isGiven();
+            app.updateProgress(activity(what, written));
+            return !stop.hasFired();
         });
     }
 
-    private static String doing(String what, long written) {
+    private static String activity(String what, long written) {
         return String.format(Locale.ROOT, "%s, %,d payments", what, written);
     }
 
@@ -162,7 +162,7 @@ public final class LedgerJob extends Job {
     public static boolean audit(LogClient log, CommittedRecords records, Console console)
             throws IOException, InterruptedException {
         List<Finding> findings = LedgerAudit.of(log, records);
-        findings.forEach(finding -> console.say("%s", finding));
-        return findings.stream().allMatch(Finding::holds);
+        findings.forEach(finding -> console.printLine("%s", finding));
+        return findings.stream().allMatch(Finding::passed);
     }
 }

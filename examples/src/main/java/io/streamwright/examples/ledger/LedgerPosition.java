@@ -15,7 +15,7 @@ record LedgerPosition(Payments payments, long written) {
     static LedgerPosition parse(String text) {
         Matcher matcher = TEXT.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("no position of a ledger: '" + text + "'");
+            throw new IllegalArgumentException("invalid ledger position: '" + text + "'");
         }
         return new LedgerPosition(
                 new Payments(Long.parseLong(matcher.group(1)), Integer.parseInt(matcher.group(2))),

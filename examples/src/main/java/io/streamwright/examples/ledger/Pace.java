@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 final class Pace {
     static final long UNLIMITED = 0;
 
-    private static final long NANOS_OF_SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final long NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final long perSecond;
     private final long startNanos = System.nanoTime();
@@ -20,7 +20,7 @@ final class Pace {
     void wrote(long count) throws InterruptedException {
         written += count;
         if (perSecond != UNLIMITED) {
-            double dueNanos = (double) written / perSecond * NANOS_OF_SECOND;
+            double dueNanos = (double) written / perSecond * NANOS_PER_SECOND;
             TimeUnit.NANOSECONDS.sleep((long) dueNanos - (System.nanoTime() - startNanos));
         }
     }

@@ -8,7 +8,7 @@ record Payment(long id, int payer, int payee, long cents) {
     Payment {
         if (id < 0 || payer < 0 || payee < 0 || payer == payee || cents <= 0) {
             throw new IllegalArgumentException(
-                    "impossible payment: id=" + id + " payer=" + payer + " payee=" + payee + " cents=" + cents);
+                    "invalid payment: id=" + id + " payer=" + payer + " payee=" + payee + " cents=" + cents);
         }
     }
 }

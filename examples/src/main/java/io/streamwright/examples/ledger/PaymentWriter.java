@@ -43,14 +43,14 @@ final class PaymentWriter implements AutoCloseable {
         TopicWriter<Integer, Payment> writer = TopicWriter.open(
                 log, LedgerTopology.PAYMENTS, new IntegerSerializer(), new PaymentSerializer(), WRITER_ID);
         PaymentWriter opened = new PaymentWriter(writer, payments, perSecond);
-        writer.committedPosition().map(LedgerPosition::parse).ifPresent(opened::goOnFrom);
+        writer.committedPosition().map(LedgerPosition::parse).ifPresent(opened::resumeFrom);
         return opened;
     }
 
-    private void goOnFrom(LedgerPosition position) {
+    private void resumeFrom(LedgerPosition position) {
         if (!position.payments().equals(payments)) {
             writer.close();
-            throw new UsageException("the ledger on this log was begun with --seed "
+            throw new UsageException("the ledger on this log was started with --seed "
                     + position.payments().seed() + " --accounts "
                     + position.payments().accounts()
                     + "; use the same options, or choose another --data or --bootstrap-server");
@@ -81,9 +81,9 @@ final class PaymentWriter implements AutoCloseable {
     /**
      * Writes payments until {@link #written()} reaches {@code total}.
      *
-     * @param goesOn called after each commit with the number written so far; returns whether to continue
+     * @param shouldContinue called after each commit with the number written so far; returns whether to continue
      */
-    void writeUpTo(long total, LongPredicate goesOn) throws InterruptedException {
+    void writeUpTo(long total, LongPredicate shouldContinue) throws InterruptedException {
         Pace pace = new Pace(perSecond);
         long batch = perSecond == Pace.UNLIMITED
                 ? MAX_BATCH
@@ -97,7 +97,7 @@ final class PaymentWriter implements AutoCloseable {
             writer.commit(new LedgerPosition(payments, end).toString());
             long count = end - written;
             written = end;
-            if (!goesOn.test(written)) {
+            if (!shouldContinue.test(written)) {
                 return;
             }
             pace.wrote(count);

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record Quake(
         long timeMs, String id, String region, double magnitude, double latitude, double depthKm, String line) {
-    private static final String HEADING = "updated_ms,";
+    private static final String HEADER = "updated_ms,";
 
     /** The layout of the lines on the topics. */
     static final CsvHeader LAYOUT = CsvHeader.of(
@@ -45,11 +45,11 @@ public record Quake(
     /**
      * Reads a line.
      *
-     * @return empty if it is the heading
+     * @return empty if it is the header
      * @throws IllegalArgumentException if the line is malformed; the message says what is wrong
      */
     public static Optional<Quake> parse(String line) {
-        if (isHeading(line)) {
+        if (isHeader(line)) {
             return Optional.empty();
         }
         CsvHeader.Row row = LAYOUT.parseRow(line);
@@ -69,8 +69,8 @@ public record Quake(
     }
 
     /** Returns whether a line is the CSV header. */
-    public static boolean isHeading(String line) {
-        return line.startsWith(HEADING);
+    public static boolean isHeader(String line) {
+        return line.startsWith(HEADER);
     }
 
     /** Accepts a decimal comma, since none of these values is large enough for a thousands separator. */

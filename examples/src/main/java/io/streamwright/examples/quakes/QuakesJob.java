@@ -75,46 +75,45 @@ public final class QuakesJob extends Job {
                         line -> Quake.parse(line).orElseThrow().region());
                 app.finish("reading");
             }
-            console.say(
+            console.printLine(
                     "%s: %,d quakes, %,d of them new", file.path(), file.lines().size(), lines);
-            boolean right = report(log);
-            console.say(
+            boolean matches = report(log);
+            console.printLine(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", QuakesTopology.TOPICS), partitions, data.logAddress());
-            return right;
+            return matches;
         }
     }
 
     private boolean report(LogClient log) {
         QuakeResults results = QuakeResults.read(log);
-        PlainQuakes plain = PlainQuakes.read(log);
-        sayDays(results, plain);
-        saySwarms(results.swarms());
-        boolean right = results.equals(plain.results());
-        console.say(
+        BatchQuakes batch = BatchQuakes.read(log);
+        printDays(results, batch);
+        printSwarms(results.swarms());
+        boolean matches = results.equals(batch.results());
+        console.printLine(
                 "%s %,d quakes: the strongest of %,d regions and days, %,d swarms and %,d final counts %s",
-                right ? "ok:" : "FAILED:",
-                plain.count(),
+                matches ? "ok:" : "FAILED:",
+                batch.count(),
                 results.strongest().size(),
                 results.swarms().size(),
                 results.finalCounts().size(),
-                right ? "equal a plain computation" : "are not those of a plain computation");
-        return right;
+                matches ? "match a batch computation" : "differ from a batch computation");
+        return matches;
     }
 
-    private void sayDays(QuakeResults results, PlainQuakes plain) {
+    private void printDays(QuakeResults results, BatchQuakes batch) {
         SortedMap<Long, Long> finals = results.finalCountOfDays();
-        console.say("");
-        console.say("%-10s  %6s  %11s  %s", "day", "quakes", "final count", "strongest");
-        plain.countOfDays()
-                .forEach((day, quakes) -> console.say(
+        console.printLine("");
+        console.printLine("%-10s  %6s  %11s  %s", "day", "quakes", "final count", "strongest");
+        batch.countOfDays()
+                .forEach((day, quakes) -> console.printLine(
                         "%s  %,6d  %11s  %s",
                         DAY.format(Instant.ofEpochMilli(day)),
                         quakes,
-                        finals.containsKey(day) ? String.format("%,d", finals.get(day)) : "not over",
+                        finals.containsKey(day) ? String.format("%,d", finals.get(day)) : "open",
                         strongest(results.strongest(), day)));
-        console.say(
-                "(a final count leaves out what became known too late; the regions that are not over are not in it)");
+        console.printLine("(final counts exclude late reports and windows that are still open)");
     }
 
     private static String strongest(SortedMap<Span, Quake> strongest, long day) {
@@ -126,21 +125,21 @@ public final class QuakesJob extends Job {
                 .orElse("");
     }
 
-    private void saySwarms(SortedMap<Span, Swarm> swarms) {
-        console.say("");
-        console.say("%-16s  %-16s  %6s  %9s  %s", "first", "last", "quakes", "strongest", "region of the swarm");
+    private void printSwarms(SortedMap<Span, Swarm> swarms) {
+        console.printLine("");
+        console.printLine("%-16s  %-16s  %6s  %9s  %s", "first", "last", "quakes", "strongest", "region of the swarm");
         swarms.entrySet().stream()
                 .sorted(Comparator.comparingLong(
                         (Map.Entry<Span, Swarm> swarm) -> -swarm.getValue().quakes()))
                 .limit(SWARMS_SHOWN)
-                .forEach(swarm -> console.say(
+                .forEach(swarm -> console.printLine(
                         "%s  %s  %,6d  %9.1f  %s",
                         MINUTE.format(Instant.ofEpochMilli(swarm.getKey().startMs())),
                         MINUTE.format(Instant.ofEpochMilli(swarm.getKey().endMs())),
                         swarm.getValue().quakes(),
                         magnitude(swarm.getValue()),
                         swarm.getKey().region()));
-        console.say("");
+        console.printLine("");
     }
 
     private static double magnitude(Swarm swarm) {

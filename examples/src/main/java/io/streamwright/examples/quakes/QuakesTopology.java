@@ -37,7 +37,7 @@ final class QuakesTopology {
 
     static final Duration DAY = Duration.ofDays(1);
     /** The grace period: quakes are reported up to a week late. */
-    static final Duration LATEST = Duration.ofDays(7);
+    static final Duration GRACE = Duration.ofDays(7);
     /** A shorter grace period, so that final counts are not delayed by a week. */
     static final Duration GRACE_OF_FINAL_COUNTS = Duration.ofDays(1);
 
@@ -59,7 +59,7 @@ final class QuakesTopology {
                                 .withTimestampExtractor((line, partitionTime) -> ((Quake) line.value()).timeMs()))
                 .groupByKey(Grouped.with(Serdes.String(), QUAKE));
 
-        quakes.windowedBy(TimeWindows.ofSizeAndGrace(DAY, LATEST))
+        quakes.windowedBy(TimeWindows.ofSizeAndGrace(DAY, GRACE))
                 .reduce(
                         Quake::stronger,
                         Materialized.<String, Quake, WindowStore<Bytes, byte[]>>as("strongest")
@@ -68,7 +68,7 @@ final class QuakesTopology {
                 .toStream()
                 .to(STRONGEST, Produced.with(REGION_AND_DAY, QUAKE));
 
-        quakes.windowedBy(SessionWindows.ofInactivityGapAndGrace(GAP, LATEST))
+        quakes.windowedBy(SessionWindows.ofInactivityGapAndGrace(GAP, GRACE))
                 .aggregate(
                         () -> Swarm.NONE,
                         (region, quake, swarm) -> swarm.plus(quake),

@@ -17,7 +17,7 @@ record FilePosition(long bytes, int crc32c) {
     static FilePosition parse(String text) {
         Matcher matcher = TEXT.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("no position in a file: '" + text + "'");
+            throw new IllegalArgumentException("invalid file position: '" + text + "'");
         }
         return new FilePosition(Long.parseLong(matcher.group(1)), Integer.parseUnsignedInt(matcher.group(2), 16));
     }

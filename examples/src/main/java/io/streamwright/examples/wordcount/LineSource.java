@@ -54,8 +54,8 @@ final class LineSource implements AutoCloseable {
         while (position < target.bytes() && fill()) {
             consume((int) Math.min(end - start, target.bytes() - position));
         }
-        boolean partsAWord = position > 0 && mayBeInWord(lastByte) && fill() && mayBeInWord(buffer[start]);
-        if (!position().equals(target) || partsAWord) {
+        boolean splitsAWord = position > 0 && mayBeInWord(lastByte) && fill() && mayBeInWord(buffer[start]);
+        if (!position().equals(target) || splitsAWord) {
             throw new UsageException("file " + file + " has changed since it was counted, in its first "
                     + target.bytes() + " bytes; count it with another data directory");
         }
@@ -84,7 +84,7 @@ final class LineSource implements AutoCloseable {
         int index = limit - 1;
         while (mayBeInWord(buffer[index])) {
             if (index == start) {
-                throw new UsageException("file " + file + " is no text: at byte " + position
+                throw new UsageException("file " + file + " is not text: at byte " + position
                         + " it has a word of more than " + MAX_LINE_BYTES + " letters");
             }
             index--;

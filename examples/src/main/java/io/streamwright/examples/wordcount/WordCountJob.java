@@ -57,12 +57,12 @@ public final class WordCountJob extends Job {
                 follow(log, files, data, progress);
                 return true;
             }
-            console.say("counting the words of %s with %d workers", describe(files), workers);
+            console.printLine("counting the words of %s with %d workers", describe(files), workers);
             long wordsBefore = WordCounts.read(log, WordCountTopology.COUNTS).total();
             Run run = count(log, files, settings(data, workers), progress);
             WordCounts counts = WordCounts.read(log, WordCountTopology.COUNTS);
             report(run, counts, wordsBefore, files);
-            console.say(
+            console.printLine(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", WordCountTopology.TOPICS), partitions, data.logAddress());
         }
@@ -87,7 +87,7 @@ public final class WordCountJob extends Job {
                         data.settings(WordCountTopology.APPLICATION_ID, options.workers()),
                         progress)) {
             load(log, files, app);
-            console.say("counting topic 'lines' into 'counts' at %s, until stopped", data.logAddress());
+            console.printLine("counting topic 'lines' into 'counts' at %s, until stopped", data.logAddress());
             while (!stop.await(progress.interval())) {
                 app.throwFailure();
             }
@@ -113,7 +113,7 @@ public final class WordCountJob extends Job {
 
     /** Copies the inputs to the topic, and returns the number of new lines. */
     private long load(LogClient log, List<Path> files, WatchedApp app) throws IOException {
-        LineLoader loader = new LineLoader(log, WordCountTopology.LINES, () -> app.look("loading"));
+        LineLoader loader = new LineLoader(log, WordCountTopology.LINES, () -> app.updateProgress("loading"));
         for (Path file : files) {
             if (file.equals(InputFiles.STANDARD_INPUT)) {
                 loader.load(file, console.streams().in());
@@ -128,14 +128,14 @@ public final class WordCountJob extends Job {
 
     private void report(Run run, WordCounts counts, long wordsBefore, List<Path> files) {
         long newWords = counts.total() - wordsBefore;
-        counts.top(TOP).forEach(entry -> console.say("%7d %s", entry.getValue(), entry.getKey()));
+        counts.top(TOP).forEach(entry -> console.printLine("%7d %s", entry.getValue(), entry.getKey()));
         if (run.lines == 0 && newWords == 0) {
-            console.say(
+            console.printLine(
                     sizeBytes(files) == 0
                             ? "the input is empty"
                             : "nothing new: all lines of these files were counted before");
         } else {
-            console.say(
+            console.printLine(
                     "%,d new lines, %,d new words in %.1f s%s, %,d transactions, %,d aborted",
                     run.lines,
                     newWords,
@@ -144,11 +144,12 @@ public final class WordCountJob extends Job {
                     run.progress.transactions(),
                     run.progress.aborts());
         }
-        console.say(
-                "%,d words in all, %,d different ones",
+        console.printLine(
+                "%,d words in total, %,d distinct",
                 counts.total(), counts.byWord().size());
         if (wordsBefore > 0) {
-            console.say("%,d of these words are from earlier runs; use another --data to start from zero", wordsBefore);
+            console.printLine(
+                    "%,d of these words are from earlier runs; use another --data to start from zero", wordsBefore);
         }
     }
 

@@ -41,18 +41,18 @@ final class BrokerJobTest {
             // when
             Outcome first = CommandLine.run(home, count);
             assertThat(first.err()).isEmpty();
-            assertThat(first.out()).contains("      2 be", "6 words in all, 4 different ones");
+            assertThat(first.out()).contains("      2 be", "6 words in total, 4 distinct");
             Outcome another = CommandLine.run(home, "broker", "--port", "1", "--data", data.toString());
             assertThat(another.err())
                     .startsWith("broker: data directory " + data + " is in use by a broker that is running")
                     .hasLineCount(1);
             broker.kill();
-            broker.startAgain();
+            broker.restart();
             // then
             Outcome second = CommandLine.run(home, count);
             assertThat(second.err()).isEmpty();
             assertThat(second.out())
-                    .contains("nothing new: all lines of these files were counted before", "6 words in all");
+                    .contains("nothing new: all lines of these files were counted before", "6 words in total");
             assertCommandsWork(broker.address());
         }
     }

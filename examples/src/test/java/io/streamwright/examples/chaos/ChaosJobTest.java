@@ -27,7 +27,7 @@ final class ChaosJobTest {
         assertThat(outcome.out())
                 .contains("kill 1 of 2", "kill 2 of 2", "the ledger finished with exit code 0")
                 .doesNotContain("FAILED")
-                .contains("every check holds after 2 kills");
+                .contains("all checks passed after 2 kills");
         assertThat(outcome.exitCode()).isZero();
         try (Stream<Path> left = Files.list(home.resolve("data/chaos"))) {
             assertThat(left).as("what is left of a run without failures").isEmpty();
@@ -39,7 +39,7 @@ final class ChaosJobTest {
         Files.writeString(home.resolve("file"), "text");
         Outcome outcome = CommandLine.run(home, "chaos", "--data", home.toString());
         assertThat(outcome.err().lines())
-                .containsExactly("chaos: data directory " + home + " is not empty; chaos begins with an empty one");
+                .containsExactly("chaos: data directory " + home + " is not empty; chaos needs an empty one");
         assertThat(outcome.exitCode()).isEqualTo(2);
     }
 

@@ -32,7 +32,7 @@ final class DeadLettersJobTest {
         assertThat(outcome.err()).isEmpty();
         assertThat(outcome.exitCode()).isZero();
         assertThat(outcome.out())
-                .contains("ok: 611 lines: 600 processed, 10 dead letters, heading lines: 1")
+                .contains("ok: 611 lines: 600 processed, 10 dead letters, header lines: 1")
                 .contains("Wallis and Futuna")
                 .contains("column mag is not a number: 'n/a'");
         assertThat(deadLetters()).hasSize(10);

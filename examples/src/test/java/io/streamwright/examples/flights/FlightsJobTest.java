@@ -35,7 +35,7 @@ final class FlightsJobTest {
         assertThat(outcome.err()).isEmpty();
         assertThat(outcome.exitCode()).isZero();
         assertThat(outcome.out())
-                .contains("ok: 20,000 flights: 59 airports and 4,461 days of airports equal a plain computation");
+                .contains("ok: 20,000 flights: 59 airports and 4,461 airport-days match a batch computation");
 
         // sums over the columns of the file, without any of the job's classes
         Map<String, long[]> airports = new TreeMap<>();

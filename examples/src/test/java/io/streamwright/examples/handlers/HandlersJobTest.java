@@ -28,12 +28,12 @@ final class HandlersJobTest {
         assertThat(outcome.out())
                 .contains(
                         "task 0_1 failed with ConcurrentTransactionsException: PRODUCER_RETRIABLE, attempt 3 -> RETRY",
-                        "task 0_1 meanwhile: 0 aborted, 0 opened anew",
+                        "task 0_1 meanwhile: 0 aborted, 0 reopened",
                         "task 0_2 failed with NotCoordinatorException: PRODUCER_REFRESH_RETRIABLE, attempt 2 -> RETRY",
                         "task 0_3 failed with TransactionAbortableException: ABORTABLE, attempt 1 -> ABORT_AND_REWIND",
-                        "task 0_3 meanwhile: 1 aborted, 0 opened anew",
+                        "task 0_3 meanwhile: 1 aborted, 0 reopened",
                         "task 0_4 failed with ProducerFencedException: APPLICATION_RECOVERABLE, attempt 1 -> REINITIALIZE",
-                        "task 0_4 meanwhile: 0 aborted, 1 opened anew",
+                        "task 0_4 meanwhile: 0 aborted, 1 reopened",
                         "task 0_5 failed with TopicAuthorizationException: INVALID_CONFIGURATION, attempt 1 -> SHUTDOWN_CLIENT",
                         "an application needs READ on the topics that it reads")
                 .contains("ok: ");

@@ -38,7 +38,7 @@ final class LedgerAuditTest {
     void everyPaymentDecidedOnce_holds() {
         audit.requested(LAST);
         audit.rejected(LAST);
-        assertThat(audit.findings()).allMatch(Finding::holds).hasSize(6);
+        assertThat(audit.findings()).allMatch(Finding::passed).hasSize(6);
     }
 
     @Test
@@ -93,7 +93,7 @@ final class LedgerAuditTest {
         assertThat(failed())
                 .containsExactly(
                         "outcome: every payment once, 4 accepted, 1 repeated, 1 rejected, 0 both, 0 neither",
-                        "balances: 4 accounts, 2 differ from the accepted payments booked anew");
+                        "balances: 4 accounts, 2 differ from the sums of the accepted payments");
     }
 
     @Test
@@ -110,13 +110,13 @@ final class LedgerAuditTest {
         audit.rejected(LAST);
         audit.balance(1, -1);
         assertThat(failed()).hasSize(3).anyMatch(line -> line.startsWith("sum over all accounts: -"));
-        assertThat(failed()).contains("overdrawn accounts: 1, beside the issuer");
+        assertThat(failed()).contains("overdrawn accounts: 1, apart from the issuer");
     }
 
     private List<String> failed() {
         return audit.findings().stream()
-                .filter(finding -> !finding.holds())
-                .map(Finding::what)
+                .filter(finding -> !finding.passed())
+                .map(Finding::description)
                 .toList();
     }
 }

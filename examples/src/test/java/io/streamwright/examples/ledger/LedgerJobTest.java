@@ -54,7 +54,7 @@ final class LedgerJobTest {
     void otherPaymentsThanBefore_areRefused() {
         run("--payments", "100", "--accounts", "20");
         Outcome outcome = run("--payments", "100", "--accounts", "20", "--seed", "2");
-        assertThat(outcome.err()).startsWith("ledger: the ledger on this log was begun with --seed 1 --accounts 20");
+        assertThat(outcome.err()).startsWith("ledger: the ledger on this log was started with --seed 1 --accounts 20");
         assertThat(outcome.exitCode()).isEqualTo(2);
     }
 

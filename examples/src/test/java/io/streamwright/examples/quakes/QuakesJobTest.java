@@ -32,7 +32,7 @@ final class QuakesJobTest {
         Outcome outcome = run("--input", SAMPLE.toString(), "--partitions", "1");
         assertThat(outcome.err()).isEmpty();
         assertThat(outcome.exitCode()).isZero();
-        PlainQuakes plain = new PlainQuakes();
+        BatchQuakes plain = new BatchQuakes();
         Files.readAllLines(SAMPLE).stream()
                 .skip(1)
                 .forEach(line -> plain.add(0, Quake.parse(line).orElseThrow()));
@@ -42,7 +42,7 @@ final class QuakesJobTest {
                 .contains("ok: 1,707 quakes: the strongest of "
                         + expected.strongest().size() + " regions and days, "
                         + expected.swarms().size() + " swarms and "
-                        + expected.finalCounts().size() + " final counts equal a plain computation");
+                        + expected.finalCounts().size() + " final counts match a batch computation");
     }
 
     @Test

@@ -46,7 +46,7 @@ final class LineSourceTest {
         Path file = file("x".repeat(LineSource.MAX_LINE_BYTES + 1));
         assertThatThrownBy(() -> linesOf(file))
                 .isInstanceOf(UsageException.class)
-                .hasMessageContaining("is no text: at byte 0");
+                .hasMessageContaining("is not text: at byte 0");
     }
 
     @Test

@@ -169,7 +169,7 @@ final class WordCountJobTest {
         }
     }
 
-    /** Writes lines of words in all cases, some of them no ASCII, some frequent and many rare. */
+    /** Writes lines of words in mixed case, some of them not ASCII, some frequent and many rare. */
     private Path randomText(String name, long seed, int lines) throws IOException {
         Random random = new Random(seed);
         String[] words = {"the", "The", "and", "über", "naïve", "don't", "x-ray", "Übung", "42", "日本", "of", "OF"};

@@ -99,7 +99,7 @@ public final class BenchJob extends Job {
         int runs = runCount.orElse(quick ? 1 : 3);
         Path parent = data.orElse(console.home().resolve("data")).toAbsolutePath();
         Path directory = Files.createTempDirectory(Files.createDirectories(parent), "bench-");
-        console.say(
+        console.printLine(
                 "%d cores, %s %s, Java %s; runs: %d, seconds: %d, scale: %d %%",
                 Runtime.getRuntime().availableProcessors(),
                 System.getProperty("os.name"),

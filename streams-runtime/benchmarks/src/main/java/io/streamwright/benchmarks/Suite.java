@@ -235,7 +235,7 @@ final class Suite {
                                     (System.nanoTime() - preparedNanos) / 1e9);
                 } catch (RuntimeException failure) {
                     allPassed = false;
-                    console.say("%nFAILED: %s, run %d: %s", engine, run, failure);
+                    console.printLine("%nFAILED: %s, run %d: %s", engine, run, failure);
                 }
                 testbed.discard(trial);
             }

@@ -41,11 +41,11 @@ final class Table<R> {
     }
 
     void print(Console console) {
-        console.say("%n### %s%n", title);
-        console.say("| %-21s |%s", "engine", cells(Column::heading));
-        console.say("| %s |%s", "-".repeat(21), cells(column -> "-".repeat(column.heading.length() - 1) + ":"));
+        console.printLine("%n### %s%n", title);
+        console.printLine("| %-21s |%s", "engine", cells(Column::heading));
+        console.printLine("| %s |%s", "-".repeat(21), cells(column -> "-".repeat(column.heading.length() - 1) + ":"));
         for (Engine engine : results.runs().keySet()) {
-            console.say("| %-21s |%s", engine, cells(column -> column.text(engine)));
+            console.printLine("| %-21s |%s", engine, cells(column -> column.text(engine)));
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Ledger topics on the embedded log, which runs inside the single ledger process and is killed with it. */
-record EmbeddedBooks(DataDirectory data) implements Books {
+record EmbeddedLedgerLog(DataDirectory data) implements LedgerLog {
     @Override
     public String place() {
         return data.logAddress();

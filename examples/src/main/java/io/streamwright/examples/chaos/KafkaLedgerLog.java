@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Ledger topics on Kafka, shared by several ledger processes. Confined to the job's thread. */
-final class KafkaBooks implements Books {
+final class KafkaLedgerLog implements LedgerLog {
     private static final int LEDGERS = 3;
     /** Two for each ledger. */
     private static final String PARTITIONS = "6";
@@ -22,21 +22,21 @@ final class KafkaBooks implements Books {
     private final String address;
     private final Optional<LocalBroker> broker;
 
-    private KafkaBooks(Path directory, String address, Optional<LocalBroker> broker) {
+    private KafkaLedgerLog(Path directory, String address, Optional<LocalBroker> broker) {
         this.directory = directory;
         this.address = address;
         this.broker = broker;
     }
 
     /** Uses an existing cluster. The ledgers keep their state under {@code directory}. */
-    static KafkaBooks on(String address, Path directory) {
-        return new KafkaBooks(directory, address, Optional.empty());
+    static KafkaLedgerLog on(String address, Path directory) {
+        return new KafkaLedgerLog(directory, address, Optional.empty());
     }
 
     /** Starts a local broker, which is stopped on {@link #close}. */
-    static KafkaBooks onBrokerOfOurs(Path directory) throws IOException, InterruptedException {
+    static KafkaLedgerLog onLocalBroker(Path directory) throws IOException, InterruptedException {
         LocalBroker broker = LocalBroker.start(directory.resolve("broker"), LocalBroker.ANY_PORT);
-        return new KafkaBooks(directory, broker.address(), Optional.of(broker));
+        return new KafkaLedgerLog(directory, broker.address(), Optional.of(broker));
     }
 
     @Override
@@ -75,19 +75,19 @@ final class KafkaBooks implements Books {
     }
 
     @Override
-    public void restart(boolean byForce) throws IOException, InterruptedException {
+    public void restart(boolean kill) throws IOException, InterruptedException {
         LocalBroker ours = broker.orElseThrow();
-        if (byForce) {
+        if (kill) {
             ours.kill();
         } else {
             ours.stop();
         }
-        ours.startAgain();
+        ours.restart();
     }
 
     @Override
     public boolean audit(Console console) throws IOException, InterruptedException {
-        console.say("reading the committed records with Kafka's own console consumer");
+        console.printLine("reading the committed records with Kafka's own console consumer");
         try (LogClient log = Logs.open(address, Map.of());
                 ConsoleConsumers records = ConsoleConsumers.start(address, LedgerJob.AUDITED_TOPICS, directory)) {
             return LedgerJob.audit(log, records, console);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The log, embedded or Kafka, that holds the ledger's topics in a chaos run. Confined to the job's thread. */
-interface Books extends AutoCloseable {
+interface LedgerLog extends AutoCloseable {
 
     /** Returns a human-readable location of the topics. */
     String place();
@@ -34,10 +34,10 @@ interface Books extends AutoCloseable {
     /**
      * Restarts the broker.
      *
-     * @param byForce whether to use SIGKILL instead of a clean shutdown
+     * @param kill whether to use SIGKILL instead of a clean shutdown
      */
-    default void restart(boolean byForce) throws IOException, InterruptedException {
-        throw new UnsupportedOperationException("no server of ours: " + place());
+    default void restart(boolean kill) throws IOException, InterruptedException {
+        throw new UnsupportedOperationException("cannot restart " + place());
     }
 
     /** Audits the topics after the ledgers have stopped, prints the findings and returns whether all passed. */

@@ -14,7 +14,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Computes the expected results directly from the complete input. Not thread-safe. */
-final class PlainQuakes {
+final class BatchQuakes {
     private static final long DAY_MS = QuakesTopology.DAY.toMillis();
 
     /** The quakes of each partition, in offset order. */
@@ -25,8 +25,8 @@ final class PlainQuakes {
     }
 
     /** Returns the quakes on the input topic. */
-    static PlainQuakes read(LogClient log) {
-        PlainQuakes quakes = new PlainQuakes();
+    static BatchQuakes read(LogClient log) {
+        BatchQuakes quakes = new BatchQuakes();
         try (TopicReader<String, String> reader =
                 TopicReader.open(log, QuakesTopology.LINES, new StringDeserializer(), new StringDeserializer())) {
             for (ConsumerRecord<String, String> record : reader.readAll()) {
@@ -93,16 +93,16 @@ final class PlainQuakes {
         long streamTime = Long.MIN_VALUE;
         for (Quake quake : quakes) {
             streamTime = Math.max(streamTime, quake.timeMs());
-            if (!isOver(dayOf(quake), streamTime)) {
+            if (!isClosed(dayOf(quake), streamTime)) {
                 counts.merge(dayOf(quake), 1L, Long::sum);
             }
         }
         long end = streamTime;
-        counts.keySet().removeIf(day -> !isOver(day, end));
+        counts.keySet().removeIf(day -> !isClosed(day, end));
         return counts;
     }
 
-    private static boolean isOver(Span day, long streamTime) {
+    private static boolean isClosed(Span day, long streamTime) {
         return day.endMs() + QuakesTopology.GRACE_OF_FINAL_COUNTS.toMillis() <= streamTime;
     }
 }
