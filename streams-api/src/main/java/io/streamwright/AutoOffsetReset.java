@@ -30,6 +30,11 @@ public class AutoOffsetReset {
         this.age = age;
     }
 
+    /** Copies a policy. */
+    protected AutoOffsetReset(AutoOffsetReset other) {
+        this(other.strategy, other.age);
+    }
+
     /** Fails where no offset is committed. */
     public static AutoOffsetReset none() {
         return new AutoOffsetReset(Strategy.NONE, null);

@@ -68,12 +68,12 @@ public class Topology {
     }
 
     /** Adds a source of topics that starts where {@code offsetReset} says if nothing is committed. */
-    public Topology addSource(@Nullable AutoOffsetReset offsetReset, String name, String... topics) {
+    public Topology addSource(io.streamwright.@Nullable AutoOffsetReset offsetReset, String name, String... topics) {
         return addSource(offsetReset, name, null, null, null, topics);
     }
 
     /** Adds a source of all topics whose name matches a pattern that starts where {@code offsetReset} says if nothing is committed. */
-    public Topology addSource(@Nullable AutoOffsetReset offsetReset, String name, Pattern topicPattern) {
+    public Topology addSource(io.streamwright.@Nullable AutoOffsetReset offsetReset, String name, Pattern topicPattern) {
         return addSource(offsetReset, name, null, null, null, topicPattern);
     }
 
@@ -89,7 +89,7 @@ public class Topology {
 
     /** Adds a source of topics with an offset reset and a timestamp extractor of its own. */
     public Topology addSource(
-            @Nullable AutoOffsetReset offsetReset,
+            io.streamwright.@Nullable AutoOffsetReset offsetReset,
             @Nullable TimestampExtractor timestampExtractor,
             String name,
             String... topics) {
@@ -98,7 +98,7 @@ public class Topology {
 
     /** Adds a source of all topics whose name matches a pattern with an offset reset and a timestamp extractor of its own. */
     public Topology addSource(
-            @Nullable AutoOffsetReset offsetReset,
+            io.streamwright.@Nullable AutoOffsetReset offsetReset,
             @Nullable TimestampExtractor timestampExtractor,
             String name,
             Pattern topicPattern) {
@@ -125,7 +125,7 @@ public class Topology {
 
     /** Adds a source of topics with an offset reset and deserializers of its own. */
     public <K, V> Topology addSource(
-            @Nullable AutoOffsetReset offsetReset,
+            io.streamwright.@Nullable AutoOffsetReset offsetReset,
             String name,
             @Nullable Deserializer<K> keyDeserializer,
             @Nullable Deserializer<V> valueDeserializer,
@@ -135,7 +135,7 @@ public class Topology {
 
     /** Adds a source of all topics whose name matches a pattern with an offset reset and deserializers of its own. */
     public <K, V> Topology addSource(
-            @Nullable AutoOffsetReset offsetReset,
+            io.streamwright.@Nullable AutoOffsetReset offsetReset,
             String name,
             @Nullable Deserializer<K> keyDeserializer,
             @Nullable Deserializer<V> valueDeserializer,
@@ -155,7 +155,7 @@ public class Topology {
      * @throws TopologyException if no topic is given, or if another source reads one of them
      */
     public <K, V> Topology addSource(
-            @Nullable AutoOffsetReset offsetReset,
+            io.streamwright.@Nullable AutoOffsetReset offsetReset,
             String name,
             @Nullable TimestampExtractor timestampExtractor,
             @Nullable Deserializer<K> keyDeserializer,
@@ -182,7 +182,7 @@ public class Topology {
      * @throws TopologyException if a topic that another source names matches
      */
     public <K, V> Topology addSource(
-            @Nullable AutoOffsetReset offsetReset,
+            io.streamwright.@Nullable AutoOffsetReset offsetReset,
             String name,
             @Nullable TimestampExtractor timestampExtractor,
             @Nullable Deserializer<K> keyDeserializer,
@@ -200,7 +200,102 @@ public class Topology {
         return this;
     }
 
-    /** Adds a sink to one topic, with the configured serializers, partitioned by key. */
+    
+/**
+ * Adds a source.
+ *
+ * @deprecated use {@link io.streamwright.AutoOffsetReset}
+ */
+@Deprecated
+public Topology addSource(@Nullable AutoOffsetReset offsetReset, String name, String... topics) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, topics); }
+
+/**
+ * Adds a source.
+ *
+ * @deprecated use {@link io.streamwright.AutoOffsetReset}
+ */
+@Deprecated
+public Topology addSource(@Nullable AutoOffsetReset offsetReset, String name, Pattern topicPattern) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, topicPattern); }
+
+/**
+ * Adds a source.
+ *
+ * @deprecated use {@link io.streamwright.AutoOffsetReset}
+ */
+@Deprecated
+public Topology addSource(
+            @Nullable AutoOffsetReset offsetReset,
+            @Nullable TimestampExtractor timestampExtractor,
+            String name,
+            String... topics) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, timestampExtractor, name, topics); }
+
+/**
+ * Adds a source.
+ *
+ * @deprecated use {@link io.streamwright.AutoOffsetReset}
+ */
+@Deprecated
+public Topology addSource(
+            @Nullable AutoOffsetReset offsetReset,
+            @Nullable TimestampExtractor timestampExtractor,
+            String name,
+            Pattern topicPattern) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, timestampExtractor, name, topicPattern); }
+
+/**
+ * Adds a source.
+ *
+ * @deprecated use {@link io.streamwright.AutoOffsetReset}
+ */
+@Deprecated
+public <K, V> Topology addSource(
+            @Nullable AutoOffsetReset offsetReset,
+            String name,
+            @Nullable Deserializer<K> keyDeserializer,
+            @Nullable Deserializer<V> valueDeserializer,
+            String... topics) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, keyDeserializer, valueDeserializer, topics); }
+
+/**
+ * Adds a source.
+ *
+ * @deprecated use {@link io.streamwright.AutoOffsetReset}
+ */
+@Deprecated
+public <K, V> Topology addSource(
+            @Nullable AutoOffsetReset offsetReset,
+            String name,
+            @Nullable Deserializer<K> keyDeserializer,
+            @Nullable Deserializer<V> valueDeserializer,
+            Pattern topicPattern) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, keyDeserializer, valueDeserializer, topicPattern); }
+
+/**
+ * Adds a source.
+ *
+ * @deprecated use {@link io.streamwright.AutoOffsetReset}
+ */
+@Deprecated
+public <K, V> Topology addSource(
+            @Nullable AutoOffsetReset offsetReset,
+            String name,
+            @Nullable TimestampExtractor timestampExtractor,
+            @Nullable Deserializer<K> keyDeserializer,
+            @Nullable Deserializer<V> valueDeserializer,
+            String... topics) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, timestampExtractor, keyDeserializer, valueDeserializer, topics); }
+
+/**
+ * Adds a source.
+ *
+ * @deprecated use {@link io.streamwright.AutoOffsetReset}
+ */
+@Deprecated
+public <K, V> Topology addSource(
+            @Nullable AutoOffsetReset offsetReset,
+            String name,
+            @Nullable TimestampExtractor timestampExtractor,
+            @Nullable Deserializer<K> keyDeserializer,
+            @Nullable Deserializer<V> valueDeserializer,
+            Pattern topicPattern) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, timestampExtractor, keyDeserializer, valueDeserializer, topicPattern); }
+
+/** Adds a sink to one topic, with the configured serializers, partitioned by key. */
     public Topology addSink(String name, String topic, String... parentNames) {
         return addSink(name, topic, null, null, null, parentNames);
     }
@@ -422,7 +517,7 @@ public class Topology {
                         keyDeserializer,
                         valueDeserializer,
                         topic,
-                        AutoOffsetReset.earliest()),
+                        io.streamwright.AutoOffsetReset.earliest()),
                 processorName,
                 stateUpdateSupplier);
         return this;
@@ -434,7 +529,7 @@ public class Topology {
             @Nullable Deserializer<?> keyDeserializer,
             @Nullable Deserializer<?> valueDeserializer,
             String topic,
-            @Nullable AutoOffsetReset offsetReset) {
+            io.streamwright.@Nullable AutoOffsetReset offsetReset) {
         return new SourceNode(
                 requireNonNull(name, "source name"),
                 List.of(TopicRef.external(requireNonNull(topic, "topic"))),
@@ -486,4 +581,33 @@ public class Topology {
     public TopologyGraph graph() {
         return graph;
     }
+
+
+/**
+ * Where a source starts without a committed offset.
+ *
+ * <p>Kafka Streams declares an enum. As a subclass, it keeps calls with a {@code null} policy unambiguous.
+ *
+ * @deprecated use {@link io.streamwright.AutoOffsetReset}
+ */
+@Deprecated
+public static final class AutoOffsetReset extends io.streamwright.AutoOffsetReset {
+
+/** Starts at the oldest record. */
+public static final AutoOffsetReset EARLIEST = new AutoOffsetReset(earliest());
+
+/** Starts at the end of the partition. */
+public static final AutoOffsetReset LATEST = new AutoOffsetReset(latest());
+
+private AutoOffsetReset(io.streamwright.AutoOffsetReset policy) { super(policy); }
+
+/** Returns both constants. */
+public static AutoOffsetReset[] values() { return new AutoOffsetReset[] {EARLIEST, LATEST}; }
+
+/** Returns the constant with this name, or throws {@link IllegalArgumentException}. */
+public static AutoOffsetReset valueOf(String name) { return switch (name) { case "EARLIEST" -> EARLIEST; case "LATEST" -> LATEST;
+default -> throw new IllegalArgumentException("offset reset must be EARLIEST or LATEST, got " + name); }; }
+
+/** Returns the name of the constant. */
+public String name() { return strategy().name(); } }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.dsl;
 
+import io.streamwright.dsl.settings.JoinWindowsSettings;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.join.JoinType;
@@ -107,7 +108,7 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
     }
 
     private Optional<Materialization> pendingStore(String generatedLeft) {
-        if (!reach.type().keepsLeft()) {
+        if (!reach.type().keepsLeft() || !new JoinWindowsSettings(reach.windows()).buffersUnmatched()) {
             return Optional.empty();
         }
         String number = generatedLeft.substring(generatedLeft.lastIndexOf('-'));

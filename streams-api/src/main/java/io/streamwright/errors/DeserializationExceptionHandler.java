@@ -1,5 +1,6 @@
 package io.streamwright.errors;
 
+import io.streamwright.processor.ProcessorContext;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -25,6 +26,29 @@ public interface DeserializationExceptionHandler extends Configurable {
      */
     @Override
     default void configure(Map<String, ?> configs) {}
+
+    /**
+     * Handles an error in a {@link Legacy} handler.
+     *
+     * @deprecated override {@link #handleError}
+     */
+    @Deprecated
+    @SuppressWarnings("NullAway") // a context that a test created has no processor context
+    default DeserializationHandlerResponse handle(
+            ErrorHandlerContext context, ConsumerRecord<byte[], byte[]> record, Exception exception) {
+        return handle(context.processorContext().orElse(null), record, exception);
+    }
+
+    /**
+     * Handles an error in a {@link Legacy} handler.
+     *
+     * @deprecated override {@link #handleError}
+     */
+    @Deprecated
+    default DeserializationHandlerResponse handle(
+            ProcessorContext context, ConsumerRecord<byte[], byte[]> record, Exception exception) {
+        throw new UnsupportedOperationException(getClass().getName() + " must override handleError");
+    }
 
     /** What happens to the record. */
     enum Result {
@@ -93,6 +117,51 @@ public interface DeserializationExceptionHandler extends Configurable {
         /** Returns the dead letters, each to be written to the topic that it names. */
         public List<ProducerRecord<byte[], byte[]>> deadLetterQueueRecords() {
             return deadLetterQueueRecords;
+        }
+    }
+
+    /**
+     * Implement this type to override {@code handle} instead of {@link #handleError}, which is abstract so that a
+     * handler can be a lambda. The porting command makes that change.
+     *
+     * @deprecated override {@link #handleError}
+     */
+    @Deprecated
+    interface Legacy extends DeserializationExceptionHandler {
+        @Override
+        default Response handleError(
+                ErrorHandlerContext context, ConsumerRecord<byte[], byte[]> record, Exception exception) {
+            return handle(context, record, exception).toResponse();
+        }
+    }
+
+    /**
+     * The response of a deprecated handler method.
+     *
+     * @deprecated use {@link Response}
+     */
+    @Deprecated
+    enum DeserializationHandlerResponse {
+        /** Skips the record. */
+        CONTINUE(0),
+        /** Fails the task. */
+        FAIL(1);
+
+        /** The name of the constant. */
+        public final String name = name();
+
+        /** A stable numeric id. */
+        public final int id;
+
+        DeserializationHandlerResponse(int id) {
+            this.id = id;
+        }
+
+        private Response toResponse() {
+            return switch (this) {
+                case CONTINUE -> Response.resume();
+                case FAIL -> Response.fail();
+            };
         }
     }
 }

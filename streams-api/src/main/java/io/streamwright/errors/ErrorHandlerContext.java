@@ -1,6 +1,8 @@
 package io.streamwright.errors;
 
+import io.streamwright.processor.ProcessorContext;
 import io.streamwright.processor.TaskId;
+import java.util.Optional;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
@@ -48,4 +50,9 @@ public interface ErrorHandlerContext {
      * @return null if the record has no value, in a punctuation, or if it was not kept
      */
     byte @Nullable [] sourceRawValue();
+
+    /** Returns the context for deprecated deserialization handlers; empty for other errors. */
+    default Optional<ProcessorContext> processorContext() {
+        return Optional.empty();
+    }
 }

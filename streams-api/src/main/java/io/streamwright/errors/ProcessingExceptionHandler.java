@@ -30,6 +30,17 @@ public interface ProcessingExceptionHandler extends Configurable {
     @Override
     default void configure(Map<String, ?> configs) {}
 
+    /**
+     * Handles an error in a {@link Legacy} handler.
+     *
+     * @deprecated override {@link #handleError}
+     */
+    @Deprecated
+    default ProcessingHandlerResponse handle(
+            ErrorHandlerContext context, @Nullable Record<?, ?> record, Exception exception) {
+        throw new UnsupportedOperationException(getClass().getName() + " must override handleError");
+    }
+
     /** What happens to the record. */
     enum Result {
         /**
@@ -100,6 +111,50 @@ public interface ProcessingExceptionHandler extends Configurable {
         /** Returns the dead letters, each to be written to the topic that it names. */
         public List<ProducerRecord<byte[], byte[]>> deadLetterQueueRecords() {
             return deadLetterQueueRecords;
+        }
+    }
+
+    /**
+     * Implement this type to override {@code handle} instead of {@link #handleError}, which is abstract so that a
+     * handler can be a lambda. The porting command makes that change.
+     *
+     * @deprecated override {@link #handleError}
+     */
+    @Deprecated
+    interface Legacy extends ProcessingExceptionHandler {
+        @Override
+        default Response handleError(ErrorHandlerContext context, @Nullable Record<?, ?> record, Exception exception) {
+            return handle(context, record, exception).toResponse();
+        }
+    }
+
+    /**
+     * The response of a deprecated handler method.
+     *
+     * @deprecated use {@link Response}
+     */
+    @Deprecated
+    enum ProcessingHandlerResponse {
+        /** Skips the record. */
+        CONTINUE(1),
+        /** Fails the task. */
+        FAIL(2);
+
+        /** The name of the constant. */
+        public final String name = name();
+
+        /** A stable numeric id. */
+        public final int id;
+
+        ProcessingHandlerResponse(int id) {
+            this.id = id;
+        }
+
+        private Response toResponse() {
+            return switch (this) {
+                case CONTINUE -> Response.resume();
+                case FAIL -> Response.fail();
+            };
         }
     }
 }

@@ -33,7 +33,7 @@ public interface ProductionExceptionHandler extends Configurable {
             ProducerRecord<?, ?> record,
             Exception exception,
             SerializationExceptionOrigin origin) {
-        return Response.fail();
+        return handleSerializationException(context, record, exception, origin).toResponse();
     }
 
     /**
@@ -42,6 +42,52 @@ public interface ProductionExceptionHandler extends Configurable {
      */
     @Override
     default void configure(Map<String, ?> configs) {}
+
+    /**
+     * Handles an error in a {@link Legacy} handler.
+     *
+     * @deprecated override {@link #handleError}
+     */
+    @Deprecated
+    default ProductionExceptionHandlerResponse handle(
+            ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception exception) {
+        return handle(record, exception);
+    }
+
+    /**
+     * Handles an error in a {@link Legacy} handler.
+     *
+     * @deprecated override {@link #handleError}
+     */
+    @Deprecated
+    default ProductionExceptionHandlerResponse handle(ProducerRecord<byte[], byte[]> record, Exception exception) {
+        throw new UnsupportedOperationException(getClass().getName() + " must override handleError");
+    }
+
+    /**
+     * Handles a serialization failure.
+     *
+     * @deprecated override {@link #handleSerializationError}
+     */
+    @Deprecated
+    default ProductionExceptionHandlerResponse handleSerializationException(
+            ErrorHandlerContext context,
+            ProducerRecord<?, ?> record,
+            Exception exception,
+            SerializationExceptionOrigin origin) {
+        return handleSerializationException(record, exception);
+    }
+
+    /**
+     * Handles a serialization failure.
+     *
+     * @deprecated override {@link #handleSerializationError}
+     */
+    @Deprecated
+    default ProductionExceptionHandlerResponse handleSerializationException(
+            ProducerRecord<?, ?> record, Exception exception) {
+        return ProductionExceptionHandlerResponse.FAIL;
+    }
 
     /** What happens to the record. */
     enum Result {
@@ -125,6 +171,54 @@ public interface ProductionExceptionHandler extends Configurable {
         /** Returns the dead letters, each to be written to the topic that it names. */
         public List<ProducerRecord<byte[], byte[]>> deadLetterQueueRecords() {
             return deadLetterQueueRecords;
+        }
+    }
+
+    /**
+     * Implement this type to override {@code handle} instead of {@link #handleError}, which is abstract so that a
+     * handler can be a lambda. The porting command makes that change.
+     *
+     * @deprecated override {@link #handleError}
+     */
+    @Deprecated
+    interface Legacy extends ProductionExceptionHandler {
+        @Override
+        default Response handleError(
+                ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception exception) {
+            return handle(context, record, exception).toResponse();
+        }
+    }
+
+    /**
+     * The response of a deprecated handler method.
+     *
+     * @deprecated use {@link Response}
+     */
+    @Deprecated
+    enum ProductionExceptionHandlerResponse {
+        /** Skips the record. */
+        CONTINUE(0),
+        /** Fails the task. */
+        FAIL(1),
+        /** Sends the record again. */
+        RETRY(2);
+
+        /** The name of the constant. */
+        public final String name = name();
+
+        /** A stable numeric id. */
+        public final int id;
+
+        ProductionExceptionHandlerResponse(int id) {
+            this.id = id;
+        }
+
+        private Response toResponse() {
+            return switch (this) {
+                case CONTINUE -> Response.resume();
+                case FAIL -> Response.fail();
+                case RETRY -> Response.retry();
+            };
         }
     }
 }

@@ -21,12 +21,15 @@ public class JoinWindows extends Windows<Window> {
 
     private final long graceMs;
 
+    /** Whether a left or outer join emits an unmatched record only after its window has closed. */
+    protected final boolean enableSpuriousResultFix;
+
     /** Copies windows. */
     protected JoinWindows(JoinWindows joinWindows) {
-        this(joinWindows.beforeMs, joinWindows.afterMs, joinWindows.graceMs);
+        this(joinWindows.beforeMs, joinWindows.afterMs, joinWindows.graceMs, joinWindows.enableSpuriousResultFix);
     }
 
-    private JoinWindows(long beforeMs, long afterMs, long graceMs) {
+    private JoinWindows(long beforeMs, long afterMs, long graceMs, boolean enableSpuriousResultFix) {
         if (sum(beforeMs, afterMs) < 0) {
             throw new IllegalArgumentException("before=" + beforeMs + " ms and after=" + afterMs
                     + " ms leave no time in which records could join: their sum cannot be negative");
@@ -34,6 +37,7 @@ public class JoinWindows extends Windows<Window> {
         this.beforeMs = beforeMs;
         this.afterMs = afterMs;
         this.graceMs = graceMs;
+        this.enableSpuriousResultFix = enableSpuriousResultFix;
     }
 
     private static long sum(long beforeMs, long afterMs) {
@@ -64,7 +68,34 @@ public class JoinWindows extends Windows<Window> {
      */
     public static JoinWindows ofTimeDifferenceAndGrace(Duration timeDifference, Duration afterWindowEnd) {
         long differenceMs = Periods.ms(timeDifference, "timeDifference");
-        return new JoinWindows(differenceMs, differenceMs, Periods.graceMs(afterWindowEnd));
+        return new JoinWindows(differenceMs, differenceMs, Periods.graceMs(afterWindowEnd), true);
+    }
+
+    /**
+     * Joins records at most this far apart, with a grace period of 24 hours minus the window size. Left and outer joins
+     * emit an unmatched record at once, even if its partner arrives later.
+     *
+     * @deprecated use {@link #ofTimeDifferenceAndGrace}
+     */
+    @Deprecated
+    public static JoinWindows of(Duration timeDifference) {
+        long differenceMs = Periods.ms(timeDifference, "timeDifference");
+        long graceMs = Math.max(0, DEPRECATED_DEFAULT_24_HR_GRACE_PERIOD - sum(differenceMs, differenceMs));
+        return new JoinWindows(differenceMs, differenceMs, graceMs, false);
+    }
+
+    /**
+     * Returns windows with another grace period. Allowed only for windows created by {@link #of}.
+     *
+     * @deprecated use {@link #ofTimeDifferenceAndGrace}
+     */
+    @Deprecated
+    public JoinWindows grace(Duration afterWindowEnd) {
+        if (enableSpuriousResultFix) {
+            throw new IllegalStateException(
+                    "the grace period is already set: pass it to ofTimeDifferenceAndGrace instead");
+        }
+        return new JoinWindows(beforeMs, afterMs, Periods.graceMs(afterWindowEnd), false);
     }
 
     /**
@@ -75,7 +106,7 @@ public class JoinWindows extends Windows<Window> {
      *     milliseconds
      */
     public JoinWindows before(Duration timeDifference) throws IllegalArgumentException {
-        return new JoinWindows(Periods.ms(timeDifference, "timeDifference"), afterMs, graceMs);
+        return new JoinWindows(Periods.ms(timeDifference, "timeDifference"), afterMs, graceMs, enableSpuriousResultFix);
     }
 
     /**
@@ -86,7 +117,8 @@ public class JoinWindows extends Windows<Window> {
      *     milliseconds
      */
     public JoinWindows after(Duration timeDifference) throws IllegalArgumentException {
-        return new JoinWindows(beforeMs, Periods.ms(timeDifference, "timeDifference"), graceMs);
+        return new JoinWindows(
+                beforeMs, Periods.ms(timeDifference, "timeDifference"), graceMs, enableSpuriousResultFix);
     }
 
     /**

@@ -134,4 +134,44 @@ public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, 
     public Joined<K, VLeft, VRight> withGracePeriod(@Nullable Duration gracePeriod) {
         return new Joined<>(keySerde, leftValueSerde, rightValueSerde, name, gracePeriod);
     }
+
+    /**
+     * Returns the grace period, or null.
+     *
+     * @deprecated keep your own reference instead
+     */
+    @Deprecated
+    public @Nullable Duration gracePeriod() {
+        return gracePeriod;
+    }
+
+    /**
+     * Returns the key serde, or null.
+     *
+     * @deprecated keep your own reference instead
+     */
+    @Deprecated
+    public @Nullable Serde<K> keySerde() {
+        return keySerde;
+    }
+
+    /**
+     * Returns the left value serde, or null.
+     *
+     * @deprecated keep your own reference instead
+     */
+    @Deprecated
+    public @Nullable Serde<VLeft> valueSerde() {
+        return leftValueSerde;
+    }
+
+    /**
+     * Returns the right value serde, or null.
+     *
+     * @deprecated keep your own reference instead
+     */
+    @Deprecated
+    public @Nullable Serde<VRight> otherValueSerde() {
+        return rightValueSerde;
+    }
 }

@@ -206,8 +206,8 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
      * @return the deduplicated stream, with this stream's serdes
      * @throws IllegalArgumentException if the window is too short, or the retention not longer than it
      */
-    KStream<K, V> distinct(
-            Duration window, Named named, Materialized<K, byte[], WindowStore<Bytes, byte[]>> materialized);
+    default KStream<K, V> distinct(
+            Duration window, Named named, Materialized<K, byte[], WindowStore<Bytes, byte[]>> materialized) { throw new UnsupportedOperationException(getClass().getName() + " does not implement distinct"); }
 
     /** Deduplicates by an extracted id, forwarding only the first record within the time window. */
     default <I extends @Nullable Object> KStream<K, V> distinct(
@@ -234,11 +234,11 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
      *     serde
      * @throws IllegalArgumentException if the window is under one millisecond, or the retention does not exceed it
      */
-    <I extends @Nullable Object> KStream<K, V> distinct(
+    default <I extends @Nullable Object> KStream<K, V> distinct(
             Duration window,
             KeyValueMapper<? super K, ? super V, ? extends I> identity,
             Named named,
-            Materialized<I, byte[], WindowStore<Bytes, byte[]>> materialized);
+            Materialized<I, byte[], WindowStore<Bytes, byte[]>> materialized) { throw new UnsupportedOperationException(getClass().getName() + " does not implement distinct"); }
 
     /** Splits the stream into branches. */
     default BranchedKStream<K, V> split() {
@@ -641,6 +641,23 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         return join(globalTable, keySelector, withKeys, named);
     }
 
+/**
+ * Inner-joins each record with a global table. The joiner receives the stream's key.
+ *
+ * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
+ */
+@Deprecated
+default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(GlobalKTable<GlobalKey, GlobalValue> globalTable, KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector, ValueJoinerWithKey<? super K, ? super V, ? super GlobalValue, ? extends VOut> joiner) { return join(globalTable, keySelector, joiner, Named.unnamed()); }
+
+/**
+ * Inner-joins each record with a global table. The joiner receives the stream's key.
+ *
+ * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
+ */
+@Deprecated
+default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(GlobalKTable<GlobalKey, GlobalValue> globalTable, KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector, ValueJoinerWithKey<? super K, ? super V, ? super GlobalValue, ? extends VOut> joiner, Named named) { requireNonNull(joiner, "joiner");
+ValueJoinerWithStreamAndMappedKey<K, GlobalKey, V, GlobalValue, VOut> withKeys = (key, tableKey, value, row) -> joiner.apply(key, value, row); return join(globalTable, keySelector, withKeys, named); }
+
     /**
      * Inner-joins each record with a global table, on a key derived from the record. Later table updates produce no
      * results, regardless of their timestamps. Records with a null value or lookup key are dropped.
@@ -696,6 +713,24 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
                 (key, tableKey, value, row) -> joiner.apply(value, row);
         return leftJoin(globalTable, keySelector, withKeys, named);
     }
+
+/**
+ * Left-joins each record with a global table. The joiner receives the stream's key.
+ *
+ * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
+ */
+@Deprecated
+default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(GlobalKTable<GlobalKey, GlobalValue> globalTable, KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector, ValueJoinerWithKey<? super K, ? super V, ? super @Nullable GlobalValue, ? extends VOut> joiner) { return leftJoin(globalTable, keySelector, joiner, Named.unnamed()); }
+
+/**
+ * Left-joins each record with a global table. The joiner receives the stream's key.
+ *
+ * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
+ */
+@Deprecated
+default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(GlobalKTable<GlobalKey, GlobalValue> globalTable, KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector, ValueJoinerWithKey<? super K, ? super V, ? super @Nullable GlobalValue, ? extends VOut> joiner, Named named) { requireNonNull(joiner, "joiner");
+@SuppressWarnings("NullAway") // as above
+ValueJoinerWithStreamAndMappedKey<K, @Nullable GlobalKey, V, @Nullable GlobalValue, VOut> withKeys = (key, tableKey, value, row) -> joiner.apply(key, value, row); return leftJoin(globalTable, keySelector, withKeys, named); }
 
     /**
      * Left-joins each record with a global table, on a key derived from the record. The joiner receives null if there

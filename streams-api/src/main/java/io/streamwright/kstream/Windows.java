@@ -12,6 +12,9 @@ public abstract class Windows<W extends Window> {
     /** The grace period of windows that close as soon as they end. */
     protected static final long NO_GRACE_PERIOD = 0L;
 
+    /** The default of window size plus grace period in deprecated factories, in milliseconds. */
+    protected static final long DEPRECATED_DEFAULT_24_HR_GRACE_PERIOD = 24 * 60 * 60 * 1000L;
+
     /** For subclasses. */
     protected Windows() {}
 

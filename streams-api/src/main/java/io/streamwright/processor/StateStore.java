@@ -35,7 +35,27 @@ public interface StateStore {
      * @param changelogOffsets for each changelog partition, the offset after the last record applied to the store;
      *     empty if the store has no changelog
      */
-    default void commit(Map<TopicPartition, Long> changelogOffsets) {}
+    default void commit(Map<TopicPartition, Long> changelogOffsets) {
+        flush();
+    }
+
+    /**
+     * Persists all writes so far. Called by the default {@link #commit}.
+     *
+     * @deprecated override {@link #commit}
+     */
+    @Deprecated
+    default void flush() {}
+
+    /**
+     * Returns whether the store persists its own changelog offsets.
+     *
+     * @deprecated the engine tracks the offsets of all stores
+     */
+    @Deprecated
+    default boolean managesOffsets() {
+        return false;
+    }
 
     /**
      * Returns the changelog offset that the store's durable content reflects.

@@ -14,7 +14,9 @@ public interface StreamPartitioner<K extends @Nullable Object, V extends @Nullab
      *
      * @return the target partitions, each from 0 to {@code numPartitions - 1}. An empty set drops the record; an empty
      *     {@code Optional} selects the default, which hashes the serialized key
+     * @deprecated call the overload with headers; lambdas still implement this one
      */
+    @Deprecated
     Optional<Set<Integer>> partitions(String topic, K key, V value, int numPartitions);
 
     /**

@@ -1,22 +1,40 @@
 package io.streamwright.processor;
 
+import com.google.common.base.Strings;
 import io.streamwright.errors.TaskIdFormatException;
 import java.util.Comparator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Identifies a task by its sub-topology and partition. */
 public class TaskId implements Comparable<TaskId> {
 
-    private static final Comparator<TaskId> ORDER =
-            Comparator.comparingInt(TaskId::subtopology).thenComparingInt(TaskId::partition);
+    /** Follows the topology name in the text form. */
+    public static final String NAMED_TOPOLOGY_DELIMITER = "__";
+
+    private static final Comparator<TaskId> ORDER = Comparator.comparing(TaskId::prefix)
+            .thenComparingInt(TaskId::subtopology)
+            .thenComparingInt(TaskId::partition);
 
     private final int subtopology;
     private final int partition;
+    private final @Nullable String topologyName;
 
     /** Creates a task id from zero-based sub-topology and partition numbers. */
     public TaskId(int subtopology, int partition) {
+        this(subtopology, partition, null);
+    }
+
+    /** Creates a task id with a topology name; null or empty means none. The engine's own tasks have none. */
+    public TaskId(int subtopology, int partition, @Nullable String topologyName) {
+        this.topologyName = Strings.emptyToNull(topologyName);
         this.subtopology = subtopology;
         this.partition = partition;
+    }
+
+    /** Returns the topology name, or null. */
+    public @Nullable String topologyName() {
+        return topologyName;
     }
 
     /** Returns the sub-topology's number. */
@@ -35,13 +53,17 @@ public class TaskId implements Comparable<TaskId> {
      * @throws TaskIdFormatException if the text is not two integers separated by an underscore
      */
     public static TaskId parse(String text) {
-        int separator = text.indexOf('_');
+        int nameEnd = text.indexOf(NAMED_TOPOLOGY_DELIMITER);
+        int start = nameEnd < 0 ? 0 : nameEnd + NAMED_TOPOLOGY_DELIMITER.length();
+        int separator = text.indexOf('_', start);
         if (separator < 0) {
             throw new TaskIdFormatException(text);
         }
         try {
             return new TaskId(
-                    Integer.parseInt(text.substring(0, separator)), Integer.parseInt(text.substring(separator + 1)));
+                    Integer.parseInt(text.substring(start, separator)),
+                    Integer.parseInt(text.substring(separator + 1)),
+                    nameEnd < 0 ? null : text.substring(0, nameEnd));
         } catch (NumberFormatException e) {
             throw new TaskIdFormatException(text, e);
         }
@@ -56,7 +78,10 @@ public class TaskId implements Comparable<TaskId> {
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other
-                || (other instanceof TaskId that && subtopology == that.subtopology && partition == that.partition);
+                || (other instanceof TaskId that
+                        && subtopology == that.subtopology
+                        && partition == that.partition
+                        && Objects.equals(topologyName, that.topologyName));
     }
 
     @Override
@@ -67,6 +92,10 @@ public class TaskId implements Comparable<TaskId> {
     /** Returns {@code <subtopology>_<partition>}, for example {@code 0_3}. */
     @Override
     public String toString() {
-        return subtopology + "_" + partition;
+        return prefix() + subtopology + "_" + partition;
+    }
+
+    private String prefix() {
+        return topologyName == null ? "" : topologyName + NAMED_TOPOLOGY_DELIMITER;
     }
 }

@@ -1,49 +1,60 @@
 package io.streamwright.processor;
 
 import java.util.Objects;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Immutable options for forwarding a record: the target child nodes and the timestamp. */
-public final class To {
-    private final @Nullable String childName;
-    private final OptionalLong timestampMs;
+/** The destination and timestamp of a record forwarded through {@link ProcessorContext}. */
+public class To {
 
-    private To(@Nullable String childName, OptionalLong timestampMs) {
+    /** The child's name; null for all children. */
+    protected @Nullable String childName;
+
+    /** Milliseconds since the epoch; -1 to keep the current record's timestamp. */
+    protected long timestamp;
+
+    private To(@Nullable String childName, long timestamp) {
         this.childName = childName;
-        this.timestampMs = timestampMs;
+        this.timestamp = timestamp;
     }
 
-    /** Forwards to the named child, with the current record's timestamp. */
-    public static To child(String childName) {
-        return new To(Objects.requireNonNull(childName, "name of a child"), OptionalLong.empty());
+    /** Copies a destination. */
+    protected To(To to) {
+        this(to.childName, to.timestamp);
     }
 
-    /** Forwards to all children, with the current record's timestamp. */
+    /** Takes the child and timestamp of another destination. */
+    protected void update(To to) {
+        childName = to.childName;
+        timestamp = to.timestamp;
+    }
+
+    /** Forwards to one child; to all if the name is null. */
+    public static To child(@Nullable String childName) {
+        return new To(childName, -1);
+    }
+
+    /** Forwards to all children. */
     public static To all() {
-        return new To(null, OptionalLong.empty());
+        return child(null);
     }
 
-    /** Returns a copy that forwards with the given timestamp, in milliseconds since the epoch. */
+    /** Returns this destination with a timestamp in milliseconds since the epoch. */
     public To withTimestamp(long timestamp) {
-        return new To(childName, OptionalLong.of(timestamp));
+        return new To(childName, timestamp);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof To that
-                && Objects.equals(childName, that.childName)
-                && timestampMs.equals(that.timestampMs);
+        return other instanceof To that && Objects.equals(childName, that.childName) && timestamp == that.timestamp;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(childName, timestampMs);
+        return Objects.hash(childName, timestamp);
     }
 
     @Override
     public String toString() {
-        return "To(child=" + (childName == null ? "all" : childName) + ", timestamp="
-                + (timestampMs.isPresent() ? timestampMs.getAsLong() : "of the record at work") + ")";
+        return "To(child=" + (childName == null ? "all" : childName) + ", timestamp=" + timestamp + ")";
     }
 }

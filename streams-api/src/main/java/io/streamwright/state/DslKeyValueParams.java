@@ -10,7 +10,12 @@ public class DslKeyValueParams {
     private final String name;
     private final DslStoreFormat dslStoreFormat;
 
-    /** Creates parameters for a plain or timestamped store. */
+    /**
+     * Creates parameters for a plain or timestamped store.
+     *
+     * @deprecated use the {@link DslStoreFormat} instead
+     */
+    @Deprecated
     public DslKeyValueParams(String name, boolean isTimestamped) {
         this(name, isTimestamped ? DslStoreFormat.TIMESTAMPED : DslStoreFormat.PLAIN);
     }
@@ -26,7 +31,12 @@ public class DslKeyValueParams {
         return name;
     }
 
-    /** Returns whether values are stored with timestamps but without headers. */
+    /**
+     * Returns whether values are stored with timestamps but without headers.
+     *
+     * @deprecated use the {@link DslStoreFormat} instead
+     */
+    @Deprecated
     public boolean isTimestamped() {
         return dslStoreFormat == DslStoreFormat.TIMESTAMPED;
     }

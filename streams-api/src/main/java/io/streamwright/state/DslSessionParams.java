@@ -21,7 +21,9 @@ public class DslSessionParams {
      *
      * @param retentionPeriod how long a session is kept after its end
      * @param emitStrategy when results are emitted; emitting on window close scans sessions by time across keys
+     * @deprecated use the {@link DslStoreFormat} instead
      */
+    @Deprecated
     public DslSessionParams(String name, Duration retentionPeriod, EmitStrategy emitStrategy) {
         this(name, retentionPeriod, emitStrategy, DslStoreFormat.PLAIN);
     }

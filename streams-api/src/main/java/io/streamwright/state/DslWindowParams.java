@@ -25,7 +25,9 @@ public class DslWindowParams {
      * @param retentionPeriod how long a window is kept after its start
      * @param retainDuplicates whether a key can have multiple values in one window
      * @param emitStrategy when results are emitted; emitting on window close scans windows by time across keys
+     * @deprecated use the {@link DslStoreFormat} instead
      */
+    @Deprecated
     public DslWindowParams(
             String name,
             Duration retentionPeriod,
@@ -98,7 +100,12 @@ public class DslWindowParams {
         return slidingWindow;
     }
 
-    /** Returns whether values are stored with timestamps but without headers. */
+    /**
+     * Returns whether values are stored with timestamps but without headers.
+     *
+     * @deprecated use the {@link DslStoreFormat} instead
+     */
+    @Deprecated
     public boolean isTimestamped() {
         return dslStoreFormat == DslStoreFormat.TIMESTAMPED;
     }

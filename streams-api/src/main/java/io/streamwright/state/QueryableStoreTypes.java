@@ -5,7 +5,8 @@ import io.streamwright.processor.StateStore;
 /** The built-in store types for interactive queries. */
 public final class QueryableStoreTypes {
 
-    private QueryableStoreTypes() {}
+    /** Public as in Kafka Streams; all methods are static. */
+    public QueryableStoreTypes() {}
 
     /** Returns the type for querying key-value stores. Results omit any stored timestamps and headers. */
     public static <K, V> QueryableStoreType<ReadOnlyKeyValueStore<K, V>> keyValueStore() {

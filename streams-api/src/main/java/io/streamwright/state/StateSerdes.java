@@ -79,7 +79,12 @@ public final class StateSerdes<K extends @Nullable Object, V extends @Nullable O
         return topic;
     }
 
-    /** Deserializes a key, using empty headers. */
+    /**
+     * Deserializes a key, using empty headers.
+     *
+     * @deprecated pass the headers too
+     */
+    @Deprecated
     public K keyFrom(byte @Nullable [] rawKey) {
         return keyFrom(rawKey, new RecordHeaders());
     }
@@ -89,7 +94,12 @@ public final class StateSerdes<K extends @Nullable Object, V extends @Nullable O
         return keySerde.deserializer().deserialize(topic, headers, rawKey);
     }
 
-    /** Deserializes a value, using empty headers. */
+    /**
+     * Deserializes a value, using empty headers.
+     *
+     * @deprecated pass the headers too
+     */
+    @Deprecated
     public V valueFrom(byte @Nullable [] rawValue) {
         return valueFrom(rawValue, new RecordHeaders());
     }
@@ -99,7 +109,12 @@ public final class StateSerdes<K extends @Nullable Object, V extends @Nullable O
         return valueSerde.deserializer().deserialize(topic, headers, rawValue);
     }
 
-    /** Serializes a key like {@link #rawKey(Object, Headers)}, using empty headers. */
+    /**
+     * Serializes a key like {@link #rawKey(Object, Headers)}, using empty headers.
+     *
+     * @deprecated pass the headers too
+     */
+    @Deprecated
     public byte[] rawKey(K key) {
         return rawKey(key, new RecordHeaders());
     }
@@ -113,7 +128,12 @@ public final class StateSerdes<K extends @Nullable Object, V extends @Nullable O
         return raw("key", keySerde.serializer(), key, headers);
     }
 
-    /** Serializes a value like {@link #rawValue(Object, Headers)}, using empty headers. */
+    /**
+     * Serializes a value like {@link #rawValue(Object, Headers)}, using empty headers.
+     *
+     * @deprecated pass the headers too
+     */
+    @Deprecated
     public byte[] rawValue(V value) {
         return rawValue(value, new RecordHeaders());
     }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Stores {
 
-    private Stores() {}
+    /** Public as in Kafka Streams; all methods are static. */
+    public Stores() {}
 
     /** Returns a supplier of persistent key-value stores. */
     public static KeyValueBytesStoreSupplier persistentKeyValueStore(String name) {

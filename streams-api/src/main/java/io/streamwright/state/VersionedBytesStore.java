@@ -1,5 +1,6 @@
 package io.streamwright.state;
 
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Use it only on the task's worker thread.
  */
-public interface VersionedBytesStore extends KeyValueStore<Bytes, byte[]> {
+public interface VersionedBytesStore extends KeyValueStore<Bytes, byte[]>, TimestampedBytesStore {
 
     /** As {@link VersionedKeyValueStore#put(Object, Object, long)}. */
     long put(Bytes key, byte @Nullable [] value, long timestamp);
@@ -18,4 +19,9 @@ public interface VersionedBytesStore extends KeyValueStore<Bytes, byte[]> {
 
     /** As {@link VersionedKeyValueStore#delete(Object, long)}. */
     byte @Nullable [] delete(Bytes key, long timestamp);
+
+    @Override
+    default VersionedBytesStore readOnly(IsolationLevel isolationLevel) {
+        return this;
+    }
 }

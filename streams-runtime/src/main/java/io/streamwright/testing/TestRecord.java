@@ -127,6 +127,11 @@ public class TestRecord<K, V> {
         return recordTime;
     }
 
+    /** Same as {@link #equals}, because a test record has no partition. */
+    public boolean equalsIgnorePartition(@Nullable TestRecord<? extends K, ? super V> other) {
+        return equals(other);
+    }
+
     @Override
     public String toString() {
         return new StringJoiner(", ", TestRecord.class.getSimpleName() + "[", "]")

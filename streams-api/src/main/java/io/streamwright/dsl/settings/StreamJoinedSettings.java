@@ -168,7 +168,7 @@ public final class StreamJoinedSettings<
                 () -> logged(DefaultedStoreBuilder.of(
                         pendingKind(),
                         kind -> Stores.keyValueStoreBuilder(
-                                kind.keyValueStore(new DslKeyValueParams(name, false)),
+                                kind.keyValueStore(new DslKeyValueParams(name, DslStoreFormat.PLAIN)),
                                 Serdes.Bytes(),
                                 Serdes.ByteArray()))));
     }

@@ -31,7 +31,9 @@ public interface ProcessingContext {
      * Returns the id of the current transaction or, during {@code init}, of the next one. A retried transaction has the
      * same id, which lets external systems detect retries. See {@link TransactionId} for the limits.
      */
-    TransactionId transactionId();
+    default TransactionId transactionId() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no transactions");
+    }
 
     /** Returns the current input record's metadata, or empty if there is no such record, as in a punctuation. */
     Optional<RecordMetadata> recordMetadata();
