@@ -52,7 +52,7 @@ public class StreamsBuilder {
 
     /** Creates an empty builder with topology-level settings, which also apply at run time (KIP-591). */
     public StreamsBuilder(TopologyConfig topologyConfigs) {
-        this.config = requireNonNull(topologyConfigs, "topology configs");
+        this.config = requireNonNull(topologyConfigs, "topology configs cannot be null");
     }
 
     /**
@@ -65,13 +65,13 @@ public class StreamsBuilder {
 
     /** Reads a topic as a stream, as configured. */
     public <K extends @Nullable Object, V extends @Nullable Object> KStream<K, V> stream(String topic) {
-        return stream(List.of(topic));
+        return stream(List.of(requireNonNull(topic, "topic cannot be null")));
     }
 
     /** Reads a topic as a stream. */
     public <K extends @Nullable Object, V extends @Nullable Object> KStream<K, V> stream(
             String topic, Consumed<K, V> consumed) {
-        return stream(List.of(topic), consumed);
+        return stream(List.of(requireNonNull(topic, "topic cannot be null")), consumed);
     }
 
     /** Reads topics as one stream, as configured. */
@@ -90,11 +90,14 @@ public class StreamsBuilder {
      */
     public <K extends @Nullable Object, V extends @Nullable Object> KStream<K, V> stream(
             Collection<String> topics, Consumed<K, V> consumed) {
-        List<String> distinct = topics.stream().distinct().toList();
+        List<String> distinct = requireNonNull(topics, "topics cannot be null").stream()
+                .map(topic -> requireNonNull(topic, "topic cannot be null"))
+                .distinct()
+                .toList();
         if (distinct.isEmpty()) {
             throw new TopologyException("a stream reads no topic: name at least one, or give a pattern");
         }
-        return program.stream(distinct, requireNonNull(consumed, "consumed"));
+        return program.stream(distinct, requireNonNull(consumed, "consumed cannot be null"));
     }
 
     /** Reads all topics whose names match as one stream, as configured. */
@@ -111,7 +114,9 @@ public class StreamsBuilder {
      */
     public <K extends @Nullable Object, V extends @Nullable Object> KStream<K, V> stream(
             Pattern topicPattern, Consumed<K, V> consumed) {
-        return program.stream(requireNonNull(topicPattern, "topic pattern"), requireNonNull(consumed, "consumed"));
+        return program.stream(
+                requireNonNull(topicPattern, "topic pattern cannot be null"),
+                requireNonNull(consumed, "consumed cannot be null"));
     }
 
     /**
@@ -123,9 +128,9 @@ public class StreamsBuilder {
     public <K extends @Nullable Object, V extends @Nullable Object> KTable<K, V> table(
             String topic, Consumed<K, V> consumed, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         return program.table(
-                requireNonNull(topic, "topic"),
-                requireNonNull(consumed, "consumed"),
-                requireNonNull(materialized, "materialized"));
+                requireNonNull(topic, "topic cannot be null"),
+                requireNonNull(consumed, "consumed cannot be null"),
+                requireNonNull(materialized, "materialized cannot be null"));
     }
 
     /** Reads a topic as a table, as configured. */
@@ -173,9 +178,9 @@ public class StreamsBuilder {
     public <K extends @Nullable Object, V extends @Nullable Object> GlobalKTable<K, V> globalTable(
             String topic, Consumed<K, V> consumed, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         return program.globalTable(
-                requireNonNull(topic, "topic"),
-                requireNonNull(consumed, "consumed"),
-                requireNonNull(materialized, "materialized"));
+                requireNonNull(topic, "topic cannot be null"),
+                requireNonNull(consumed, "consumed cannot be null"),
+                requireNonNull(materialized, "materialized cannot be null"));
     }
 
     /**
@@ -192,10 +197,10 @@ public class StreamsBuilder {
             Consumed<KIn, VIn> consumed,
             ProcessorSupplier<KIn, VIn, Void, Void> stateUpdateSupplier) {
         program.addGlobalStore(
-                requireNonNull(storeBuilder, "store builder"),
-                requireNonNull(topic, "topic"),
-                requireNonNull(consumed, "consumed"),
-                requireNonNull(stateUpdateSupplier, "processor supplier"));
+                requireNonNull(storeBuilder, "store builder cannot be null"),
+                requireNonNull(topic, "topic cannot be null"),
+                requireNonNull(consumed, "consumed cannot be null"),
+                requireNonNull(stateUpdateSupplier, "processor supplier cannot be null"));
         return this;
     }
 
@@ -206,7 +211,7 @@ public class StreamsBuilder {
      * @return this
      */
     public StreamsBuilder addStateStore(StoreBuilder<?> builder) {
-        program.addStateStore(requireNonNull(builder, "store builder"));
+        program.addStateStore(requireNonNull(builder, "store builder cannot be null"));
         return this;
     }
 
@@ -235,7 +240,7 @@ public class StreamsBuilder {
      * @throws ConfigException if the setting has an impossible value
      */
     public Topology build(@Nullable Properties props) {
-        Object setting = props == null ? null : props.get(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG);
+        Object setting = props == null ? null : RawSettings.of(props).get(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG);
         if (setting == null) {
             return build();
         }

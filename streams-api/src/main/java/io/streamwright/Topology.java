@@ -15,6 +15,7 @@ import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyGraph;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -49,7 +50,7 @@ public class Topology {
      * @throws org.apache.kafka.common.config.ConfigException if the processor wrapper that they name cannot be made
      */
     public Topology(TopologyConfig topologyConfigs) {
-        this(requireNonNull(topologyConfigs, "topology configs"), topologyConfigs.processorWrapper());
+        this(requireNonNull(topologyConfigs, "topology configs cannot be null"), topologyConfigs.processorWrapper());
     }
 
     private Topology(@Nullable TopologyConfig config, ProcessorWrapper wrapper) {
@@ -73,7 +74,8 @@ public class Topology {
     }
 
     /** Adds a source of all topics whose name matches a pattern that starts where {@code offsetReset} says if nothing is committed. */
-    public Topology addSource(io.streamwright.@Nullable AutoOffsetReset offsetReset, String name, Pattern topicPattern) {
+    public Topology addSource(
+            io.streamwright.@Nullable AutoOffsetReset offsetReset, String name, Pattern topicPattern) {
         return addSource(offsetReset, name, null, null, null, topicPattern);
     }
 
@@ -161,7 +163,8 @@ public class Topology {
             @Nullable Deserializer<K> keyDeserializer,
             @Nullable Deserializer<V> valueDeserializer,
             String... topics) {
-        List<TopicRef> refs = List.of(topics).stream().map(TopicRef::external).toList();
+        List<TopicRef> refs =
+                names(topics, "topics").stream().map(TopicRef::external).toList();
         if (refs.isEmpty()) {
             throw new TopologyException("source " + name + " reads no topic: name at least one, or give a pattern");
         }
@@ -188,7 +191,7 @@ public class Topology {
             @Nullable Deserializer<K> keyDeserializer,
             @Nullable Deserializer<V> valueDeserializer,
             Pattern topicPattern) {
-        requireNonNull(topicPattern, "topic pattern");
+        requireNonNull(topicPattern, "topic pattern cannot be null");
         graph.addSource(new SourceNode(
                 name,
                 List.of(),
@@ -200,102 +203,131 @@ public class Topology {
         return this;
     }
 
-    
-/**
- * Adds a source.
- *
- * @deprecated use {@link io.streamwright.AutoOffsetReset}
- */
-@Deprecated
-public Topology addSource(@Nullable AutoOffsetReset offsetReset, String name, String... topics) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, topics); }
+    /**
+     * Adds a source.
+     *
+     * @deprecated use {@link io.streamwright.AutoOffsetReset}
+     */
+    @Deprecated
+    public Topology addSource(@Nullable AutoOffsetReset offsetReset, String name, String... topics) {
+        return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, topics);
+    }
 
-/**
- * Adds a source.
- *
- * @deprecated use {@link io.streamwright.AutoOffsetReset}
- */
-@Deprecated
-public Topology addSource(@Nullable AutoOffsetReset offsetReset, String name, Pattern topicPattern) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, topicPattern); }
+    /**
+     * Adds a source.
+     *
+     * @deprecated use {@link io.streamwright.AutoOffsetReset}
+     */
+    @Deprecated
+    public Topology addSource(@Nullable AutoOffsetReset offsetReset, String name, Pattern topicPattern) {
+        return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, topicPattern);
+    }
 
-/**
- * Adds a source.
- *
- * @deprecated use {@link io.streamwright.AutoOffsetReset}
- */
-@Deprecated
-public Topology addSource(
+    /**
+     * Adds a source.
+     *
+     * @deprecated use {@link io.streamwright.AutoOffsetReset}
+     */
+    @Deprecated
+    public Topology addSource(
             @Nullable AutoOffsetReset offsetReset,
             @Nullable TimestampExtractor timestampExtractor,
             String name,
-            String... topics) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, timestampExtractor, name, topics); }
+            String... topics) {
+        return addSource((io.streamwright.AutoOffsetReset) offsetReset, timestampExtractor, name, topics);
+    }
 
-/**
- * Adds a source.
- *
- * @deprecated use {@link io.streamwright.AutoOffsetReset}
- */
-@Deprecated
-public Topology addSource(
+    /**
+     * Adds a source.
+     *
+     * @deprecated use {@link io.streamwright.AutoOffsetReset}
+     */
+    @Deprecated
+    public Topology addSource(
             @Nullable AutoOffsetReset offsetReset,
             @Nullable TimestampExtractor timestampExtractor,
             String name,
-            Pattern topicPattern) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, timestampExtractor, name, topicPattern); }
+            Pattern topicPattern) {
+        return addSource((io.streamwright.AutoOffsetReset) offsetReset, timestampExtractor, name, topicPattern);
+    }
 
-/**
- * Adds a source.
- *
- * @deprecated use {@link io.streamwright.AutoOffsetReset}
- */
-@Deprecated
-public <K, V> Topology addSource(
+    /**
+     * Adds a source.
+     *
+     * @deprecated use {@link io.streamwright.AutoOffsetReset}
+     */
+    @Deprecated
+    public <K, V> Topology addSource(
             @Nullable AutoOffsetReset offsetReset,
             String name,
             @Nullable Deserializer<K> keyDeserializer,
             @Nullable Deserializer<V> valueDeserializer,
-            String... topics) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, keyDeserializer, valueDeserializer, topics); }
+            String... topics) {
+        return addSource(
+                (io.streamwright.AutoOffsetReset) offsetReset, name, keyDeserializer, valueDeserializer, topics);
+    }
 
-/**
- * Adds a source.
- *
- * @deprecated use {@link io.streamwright.AutoOffsetReset}
- */
-@Deprecated
-public <K, V> Topology addSource(
+    /**
+     * Adds a source.
+     *
+     * @deprecated use {@link io.streamwright.AutoOffsetReset}
+     */
+    @Deprecated
+    public <K, V> Topology addSource(
             @Nullable AutoOffsetReset offsetReset,
             String name,
             @Nullable Deserializer<K> keyDeserializer,
             @Nullable Deserializer<V> valueDeserializer,
-            Pattern topicPattern) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, keyDeserializer, valueDeserializer, topicPattern); }
+            Pattern topicPattern) {
+        return addSource(
+                (io.streamwright.AutoOffsetReset) offsetReset, name, keyDeserializer, valueDeserializer, topicPattern);
+    }
 
-/**
- * Adds a source.
- *
- * @deprecated use {@link io.streamwright.AutoOffsetReset}
- */
-@Deprecated
-public <K, V> Topology addSource(
-            @Nullable AutoOffsetReset offsetReset,
-            String name,
-            @Nullable TimestampExtractor timestampExtractor,
-            @Nullable Deserializer<K> keyDeserializer,
-            @Nullable Deserializer<V> valueDeserializer,
-            String... topics) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, timestampExtractor, keyDeserializer, valueDeserializer, topics); }
-
-/**
- * Adds a source.
- *
- * @deprecated use {@link io.streamwright.AutoOffsetReset}
- */
-@Deprecated
-public <K, V> Topology addSource(
+    /**
+     * Adds a source.
+     *
+     * @deprecated use {@link io.streamwright.AutoOffsetReset}
+     */
+    @Deprecated
+    public <K, V> Topology addSource(
             @Nullable AutoOffsetReset offsetReset,
             String name,
             @Nullable TimestampExtractor timestampExtractor,
             @Nullable Deserializer<K> keyDeserializer,
             @Nullable Deserializer<V> valueDeserializer,
-            Pattern topicPattern) { return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, timestampExtractor, keyDeserializer, valueDeserializer, topicPattern); }
+            String... topics) {
+        return addSource(
+                (io.streamwright.AutoOffsetReset) offsetReset,
+                name,
+                timestampExtractor,
+                keyDeserializer,
+                valueDeserializer,
+                topics);
+    }
 
-/** Adds a sink to one topic, with the configured serializers, partitioned by key. */
+    /**
+     * Adds a source.
+     *
+     * @deprecated use {@link io.streamwright.AutoOffsetReset}
+     */
+    @Deprecated
+    public <K, V> Topology addSource(
+            @Nullable AutoOffsetReset offsetReset,
+            String name,
+            @Nullable TimestampExtractor timestampExtractor,
+            @Nullable Deserializer<K> keyDeserializer,
+            @Nullable Deserializer<V> valueDeserializer,
+            Pattern topicPattern) {
+        return addSource(
+                (io.streamwright.AutoOffsetReset) offsetReset,
+                name,
+                timestampExtractor,
+                keyDeserializer,
+                valueDeserializer,
+                topicPattern);
+    }
+
+    /** Adds a sink to one topic, with the configured serializers, partitioned by key. */
     public Topology addSink(String name, String topic, String... parentNames) {
         return addSink(name, topic, null, null, null, parentNames);
     }
@@ -337,8 +369,10 @@ public <K, V> Topology addSource(
             @Nullable Serializer<V> valueSerializer,
             @Nullable StreamPartitioner<? super K, ? super V> partitioner,
             String... parentNames) {
-        SinkNode.Target target = new SinkNode.FixedTopic(TopicRef.external(requireNonNull(topic, "topic")));
-        graph.addSink(new SinkNode(name, List.of(parentNames), target, keySerializer, valueSerializer, partitioner));
+        SinkNode.Target target =
+                new SinkNode.FixedTopic(TopicRef.external(requireNonNull(topic, "topic cannot be null")));
+        graph.addSink(new SinkNode(
+                name, names(parentNames, "parentNames"), target, keySerializer, valueSerializer, partitioner));
         return this;
     }
 
@@ -385,8 +419,10 @@ public <K, V> Topology addSource(
             @Nullable Serializer<V> valueSerializer,
             @Nullable StreamPartitioner<? super K, ? super V> partitioner,
             String... parentNames) {
-        SinkNode.Target target = new SinkNode.ChosenTopic(requireNonNull(topicExtractor, "topic extractor"));
-        graph.addSink(new SinkNode(name, List.of(parentNames), target, keySerializer, valueSerializer, partitioner));
+        SinkNode.Target target =
+                new SinkNode.ChosenTopic(requireNonNull(topicExtractor, "topic extractor cannot be null"));
+        graph.addSink(new SinkNode(
+                name, names(parentNames, "parentNames"), target, keySerializer, valueSerializer, partitioner));
         return this;
     }
 
@@ -401,7 +437,7 @@ public <K, V> Topology addSource(
      */
     public <KIn, VIn, KOut, VOut> Topology addProcessor(
             String name, ProcessorSupplier<KIn, VIn, KOut, VOut> supplier, String... parentNames) {
-        graph.addProcessor(name, supplier, List.of(parentNames));
+        graph.addProcessor(name, supplier, names(parentNames, "parentNames"));
         return this;
     }
 
@@ -413,7 +449,7 @@ public <K, V> Topology addSource(
      * @throws TopologyException if a different builder has that name, or if a processor is unknown
      */
     public <S extends StateStore> Topology addStateStore(StoreBuilder<S> storeBuilder, String... processorNames) {
-        graph.addStore(storeBuilder, List.of(processorNames));
+        graph.addStore(storeBuilder, names(processorNames, "processorNames"));
         return this;
     }
 
@@ -523,6 +559,12 @@ public <K, V> Topology addSource(
         return this;
     }
 
+    private static List<String> names(String[] names, String parameter) {
+        return Arrays.stream(requireNonNull(names, parameter + " cannot be null"))
+                .map(name -> requireNonNull(name, "an element of " + parameter + " cannot be null"))
+                .toList();
+    }
+
     private static SourceNode sourceOf(
             String name,
             @Nullable TimestampExtractor timestampExtractor,
@@ -531,8 +573,8 @@ public <K, V> Topology addSource(
             String topic,
             io.streamwright.@Nullable AutoOffsetReset offsetReset) {
         return new SourceNode(
-                requireNonNull(name, "source name"),
-                List.of(TopicRef.external(requireNonNull(topic, "topic"))),
+                requireNonNull(name, "source name cannot be null"),
+                List.of(TopicRef.external(requireNonNull(topic, "topic cannot be null"))),
                 Optional.empty(),
                 keyDeserializer,
                 valueDeserializer,
@@ -548,7 +590,7 @@ public <K, V> Topology addSource(
      * @throws TopologyException if the processor or a store is unknown, or if the node is a source or a sink
      */
     public Topology connectProcessorAndStateStores(String processorName, String... stateStoreNames) {
-        graph.connect(processorName, List.of(stateStoreNames));
+        graph.connect(processorName, names(stateStoreNames, "stateStoreNames"));
         return this;
     }
 
@@ -582,32 +624,43 @@ public <K, V> Topology addSource(
         return graph;
     }
 
+    /**
+     * Where a source starts without a committed offset.
+     *
+     * <p>Kafka Streams declares an enum. As a subclass, it keeps calls with a {@code null} policy unambiguous.
+     *
+     * @deprecated use {@link io.streamwright.AutoOffsetReset}
+     */
+    @Deprecated
+    public static final class AutoOffsetReset extends io.streamwright.AutoOffsetReset {
 
-/**
- * Where a source starts without a committed offset.
- *
- * <p>Kafka Streams declares an enum. As a subclass, it keeps calls with a {@code null} policy unambiguous.
- *
- * @deprecated use {@link io.streamwright.AutoOffsetReset}
- */
-@Deprecated
-public static final class AutoOffsetReset extends io.streamwright.AutoOffsetReset {
+        /** Starts at the oldest record. */
+        public static final AutoOffsetReset EARLIEST = new AutoOffsetReset(earliest());
 
-/** Starts at the oldest record. */
-public static final AutoOffsetReset EARLIEST = new AutoOffsetReset(earliest());
+        /** Starts at the end of the partition. */
+        public static final AutoOffsetReset LATEST = new AutoOffsetReset(latest());
 
-/** Starts at the end of the partition. */
-public static final AutoOffsetReset LATEST = new AutoOffsetReset(latest());
+        private AutoOffsetReset(io.streamwright.AutoOffsetReset policy) {
+            super(policy);
+        }
 
-private AutoOffsetReset(io.streamwright.AutoOffsetReset policy) { super(policy); }
+        /** Returns both constants. */
+        public static AutoOffsetReset[] values() {
+            return new AutoOffsetReset[] {EARLIEST, LATEST};
+        }
 
-/** Returns both constants. */
-public static AutoOffsetReset[] values() { return new AutoOffsetReset[] {EARLIEST, LATEST}; }
+        /** Returns the constant with this name, or throws {@link IllegalArgumentException}. */
+        public static AutoOffsetReset valueOf(String name) {
+            return switch (name) {
+                case "EARLIEST" -> EARLIEST;
+                case "LATEST" -> LATEST;
+                default -> throw new IllegalArgumentException("offset reset must be EARLIEST or LATEST, got " + name);
+            };
+        }
 
-/** Returns the constant with this name, or throws {@link IllegalArgumentException}. */
-public static AutoOffsetReset valueOf(String name) { return switch (name) { case "EARLIEST" -> EARLIEST; case "LATEST" -> LATEST;
-default -> throw new IllegalArgumentException("offset reset must be EARLIEST or LATEST, got " + name); }; }
-
-/** Returns the name of the constant. */
-public String name() { return strategy().name(); } }
+        /** Returns the name of the constant. */
+        public String name() {
+            return strategy().name();
+        }
+    }
 }

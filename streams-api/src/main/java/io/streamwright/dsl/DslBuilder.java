@@ -82,7 +82,7 @@ public final class DslBuilder {
             String topic, Consumed<K, V> consumed, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         ConsumedSettings<K, V> settings = new ConsumedSettings<>(consumed);
         MaterializedSettings<K, V> keeping = new MaterializedSettings<>(materialized);
-        keeping.refuseTimeToLiveOfAll(topic);
+        keeping.checkGlobal(topic);
         SerdePair<K, V> serdes = settings.serdes().or(keeping.serdes());
         String storeName = PlannedTable.storeName(recorder, keeping, topic + "-");
         addGlobalStore(
@@ -125,7 +125,7 @@ public final class DslBuilder {
      * @throws io.streamwright.errors.TopologyException if names, topics or stores conflict
      */
     public Topology topology(Set<Optimization> optimizations, Topology topology) {
-        Lowering.lower(recorder.plan(), optimizations, topology);
+        Lowering.lower(recorder, optimizations, topology);
         topology.graph().callSites(recorder.callSites());
         topology.graph().generatedNames(recorder.generatedNames());
         return topology;

@@ -101,9 +101,12 @@ final class Lowering implements PlanNode.Cases {
      *
      * @throws io.streamwright.errors.TopologyException if names, topics or stores conflict
      */
-    static Topology lower(Plan plan, Set<Optimization> optimizations, Topology topology) {
-        Lowering lowering = new Lowering(Rewriting.rewrite(plan, optimizations), topology);
-        lowering.plan.inTurn().forEach(node -> node.match(lowering));
+    static Topology lower(PlanRecorder recorder, Set<Optimization> optimizations, Topology topology) {
+        Lowering lowering =
+                new Lowering(Rewriting.rewrite(recorder.plan(), optimizations, recorder::callSite), topology);
+        lowering.plan
+                .inTurn()
+                .forEach(node -> lowering.graph.addFrom(recorder.callSite(node), () -> node.match(lowering)));
         lowering.describeStores();
         return lowering.topology;
     }

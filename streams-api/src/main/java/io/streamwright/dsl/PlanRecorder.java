@@ -38,6 +38,9 @@ final class PlanRecorder {
     /** The location in user code that created each node, by node name. */
     private final Map<String, CallSite> callSites = new HashMap<>();
 
+    /** By node id, because the names of an invalid topology are not unique. */
+    private final Map<Integer, CallSite> callSitesById = new HashMap<>();
+
     private final Set<String> generated = new HashSet<>();
     private int nextNumber;
     private int nextId;
@@ -53,6 +56,7 @@ final class PlanRecorder {
     <N extends PlanNode> N add(IntFunction<N> node) {
         N made = node.apply(nextId++);
         nodes.put(made.id(), made);
+        CallSite.here().ifPresent(site -> callSitesById.put(made.id(), site));
         located(made.name());
         return made;
     }
@@ -102,6 +106,11 @@ final class PlanRecorder {
     /** Returns the location in user code that created each node, by node name. */
     Map<String, CallSite> callSites() {
         return Map.copyOf(callSites);
+    }
+
+    /** Returns the DSL call that added a node. */
+    Optional<CallSite> callSite(PlanNode node) {
+        return Optional.ofNullable(callSitesById.getOrDefault(node.id(), callSites.get(node.name())));
     }
 
     /** Registers and returns a name that was derived from a generated name. */

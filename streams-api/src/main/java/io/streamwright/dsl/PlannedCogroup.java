@@ -63,8 +63,8 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
     @SuppressWarnings("unchecked") // each aggregator is called with records of its own stream
     public <V extends @Nullable Object> CogroupedKStream<K, VOut> cogroup(
             KGroupedStream<K, V> groupedStream, Aggregator<? super K, ? super V, VOut> aggregator) {
-        requireNonNull(groupedStream, "grouped stream");
-        requireNonNull(aggregator, "aggregator");
+        requireNonNull(groupedStream, "grouped stream cannot be null");
+        requireNonNull(aggregator, "aggregator cannot be null");
         if (!(groupedStream instanceof PlannedGroupedStream<K, V> planned) || planned.recorder() != recorder) {
             throw new IllegalArgumentException("only grouped streams of the same StreamsBuilder can be aggregated"
                     + " together, not " + groupedStream + ": it would be in another program");
@@ -78,9 +78,9 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
             Initializer<VOut> initializer,
             Named named,
             Materialized<K, VOut, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(initializer, "initializer");
+        requireNonNull(initializer, "initializer cannot be null");
         MaterializedSettings<K, VOut> settings =
-                new MaterializedSettings<>(requireNonNull(materialized, "materialized"));
+                new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         return aggregate(
                 named,
                 settings.givenName(),
@@ -92,17 +92,17 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
 
     @Override
     public <W extends Window> TimeWindowedCogroupedKStream<K, VOut> windowedBy(Windows<W> windows) {
-        return new PlannedCogroupWindows<>(this, Windowing.of(requireNonNull(windows, "windows")));
+        return new PlannedCogroupWindows<>(this, Windowing.of(requireNonNull(windows, "windows cannot be null")));
     }
 
     @Override
     public TimeWindowedCogroupedKStream<K, VOut> windowedBy(SlidingWindows windows) {
-        return new PlannedCogroupWindows<>(this, Windowing.of(requireNonNull(windows, "windows")));
+        return new PlannedCogroupWindows<>(this, Windowing.of(requireNonNull(windows, "windows cannot be null")));
     }
 
     @Override
     public SessionWindowedCogroupedKStream<K, VOut> windowedBy(SessionWindows windows) {
-        return new PlannedCogroupSessions<>(this, requireNonNull(windows, "windows"));
+        return new PlannedCogroupSessions<>(this, requireNonNull(windows, "windows cannot be null"));
     }
 
     /**
@@ -121,7 +121,7 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
             SerdePair<KR, VOut> known,
             Optional<WindowClosing> closing,
             BiFunction<Aggregator<? super K, Object, VOut>, TableRole, ProcessorSupplier<?, ?, ?, ?>> work) {
-        String given = new NamedSettings(requireNonNull(named, "named")).name();
+        String given = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
         String storeName = givenStore != null ? givenStore : recorder.storeName(AGGREGATE);
         Materialization store = keeping.apply(storeName);
         List<Integer> origins = new ArrayList<>();

@@ -32,8 +32,10 @@ record PlannedCogroupSessions<K extends @Nullable Object, V extends @Nullable Ob
             Named named,
             Materialized<K, V, SessionStore<Bytes, byte[]>> materialized) {
         SessionMerge<K, V> merge = SessionMerge.aggregating(
-                requireNonNull(initializer, "initializer"), requireNonNull(sessionMerger, "sessionMerger"));
-        SessionSettings<K, V> settings = new SessionSettings<>(requireNonNull(materialized, "materialized"));
+                requireNonNull(initializer, "initializer cannot be null"),
+                requireNonNull(sessionMerger, "sessionMerger cannot be null"));
+        SessionSettings<K, V> settings =
+                new SessionSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         SerdePair<K, V> known = settings.serdes();
         EmitStrategy emission = EmitStrategy.onWindowUpdate();
         return streams.aggregate(

@@ -35,7 +35,8 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
      */
     static <K extends @Nullable Object, V extends @Nullable Object> PlannedDistinct<K, V> of(
             PlannedStream<K, V> stream, Duration window) {
-        boolean isTooLong = requireNonNull(window, "window").compareTo(Duration.ofMillis(LONGEST_MS)) > 0;
+        boolean isTooLong =
+                requireNonNull(window, "window cannot be null").compareTo(Duration.ofMillis(LONGEST_MS)) > 0;
         if (isTooLong || window.toMillis() < 1) {
             throw new IllegalArgumentException("duplicates are to be up to " + window
                     + " apart: give at least one millisecond, and no more than " + Duration.ofMillis(LONGEST_MS));
@@ -54,9 +55,9 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
             Named named,
             DistinctSettings<I> settings,
             @Nullable Serde<I> fallback) {
-        requireNonNull(identities, "identity");
+        requireNonNull(identities, "identity cannot be null");
         PlanRecorder recorder = stream.recorder();
-        String given = new NamedSettings(requireNonNull(named, "named")).name();
+        String given = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
         String store = settings.givenName() != null ? settings.givenName() : recorder.storeName(PREFIX);
         Distinctness distinctness = settings.distinctness(store, windowMs);
         int parent = stream.rekeyed()

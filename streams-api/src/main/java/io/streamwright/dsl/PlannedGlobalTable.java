@@ -15,7 +15,7 @@ record PlannedGlobalTable<K extends @Nullable Object, V extends @Nullable Object
      * @throws IllegalArgumentException if the table belongs to another builder
      */
     static String storeOf(PlanRecorder recorder, GlobalKTable<?, ?> table) {
-        if (requireNonNull(table, "global table") instanceof PlannedGlobalTable<?, ?> planned
+        if (requireNonNull(table, "global table cannot be null") instanceof PlannedGlobalTable<?, ?> planned
                 && planned.recorder == recorder) {
             return planned.queryableStoreName;
         }

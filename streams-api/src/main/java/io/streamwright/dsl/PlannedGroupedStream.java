@@ -66,7 +66,7 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
 
     @Override
     public KTable<K, Long> count(Named named, Materialized<K, Long, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(materialized, "materialized");
+        requireNonNull(materialized, "materialized cannot be null");
         if (new MaterializedSettings<>(materialized).givenName() == null) {
             takeNumber();
         }
@@ -95,7 +95,7 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
     @Override
     public KTable<K, V> reduce(
             Reducer<V> reducer, Named named, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(reducer, "reducer");
+        requireNonNull(reducer, "reducer cannot be null");
         return aggregateIn(REDUCE, named, materialized, serdes, role -> AggregateStream.reducing(reducer, role));
     }
 
@@ -105,8 +105,8 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
             Aggregator<? super K, ? super V, VOut> aggregator,
             Named named,
             Materialized<K, VOut, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(initializer, "initializer");
-        requireNonNull(aggregator, "aggregator");
+        requireNonNull(initializer, "initializer cannot be null");
+        requireNonNull(aggregator, "aggregator cannot be null");
         return aggregateIn(
                 AGGREGATE,
                 named,
@@ -121,7 +121,8 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
             Materialized<K, A, KeyValueStore<Bytes, byte[]>> materialized,
             SerdePair<K, A> fallback,
             TableOperation operation) {
-        MaterializedSettings<K, A> settings = new MaterializedSettings<>(requireNonNull(materialized, "materialized"));
+        MaterializedSettings<K, A> settings =
+                new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         SerdePair<K, A> known = settings.serdes().or(fallback);
         return aggregate(
                 prefix, named, settings.givenName(), storeName -> settings.in(storeName, known), known, operation);
@@ -142,7 +143,7 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
             Function<String, Materialization> keeping,
             SerdePair<KR, A> known,
             TableOperation operation) {
-        String givenName = new NamedSettings(requireNonNull(named, "named")).name();
+        String givenName = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
         String storeName = givenStore != null ? givenStore : recorder.storeName(prefix);
         String node = recorder.nodeName(givenName, prefix);
         Materialization store = keeping.apply(storeName);
@@ -153,17 +154,18 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
 
     @Override
     public <W extends Window> TimeWindowedKStream<K, V> windowedBy(Windows<W> windows) {
-        return windowedBy(Windowing.of(requireNonNull(windows, "windows")));
+        return windowedBy(Windowing.of(requireNonNull(windows, "windows cannot be null")));
     }
 
     @Override
     public TimeWindowedKStream<K, V> windowedBy(SlidingWindows windows) {
-        return windowedBy(Windowing.of(requireNonNull(windows, "windows")));
+        return windowedBy(Windowing.of(requireNonNull(windows, "windows cannot be null")));
     }
 
     @Override
     public SessionWindowedKStream<K, V> windowedBy(SessionWindows windows) {
-        return new PlannedSessions<>(this, requireNonNull(windows, "windows"), EmitStrategy.onWindowUpdate());
+        return new PlannedSessions<>(
+                this, requireNonNull(windows, "windows cannot be null"), EmitStrategy.onWindowUpdate());
     }
 
     private TimeWindowedKStream<K, V> windowedBy(Windowing windowing) {

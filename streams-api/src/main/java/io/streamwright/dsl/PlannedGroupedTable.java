@@ -68,8 +68,8 @@ final class PlannedGroupedTable<K extends @Nullable Object, V extends @Nullable 
             Reducer<V> subtractor,
             Named named,
             Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(adder, "adder");
-        requireNonNull(subtractor, "subtractor");
+        requireNonNull(adder, "adder cannot be null");
+        requireNonNull(subtractor, "subtractor cannot be null");
         return aggregateIn(
                 REDUCE, named, materialized, serdes, role -> AggregateTable.reducing(adder, subtractor, role));
     }
@@ -81,9 +81,9 @@ final class PlannedGroupedTable<K extends @Nullable Object, V extends @Nullable 
             Aggregator<? super K, ? super V, VR> subtractor,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(initializer, "initializer");
-        requireNonNull(adder, "adder");
-        requireNonNull(subtractor, "subtractor");
+        requireNonNull(initializer, "initializer cannot be null");
+        requireNonNull(adder, "adder cannot be null");
+        requireNonNull(subtractor, "subtractor cannot be null");
         return aggregateIn(
                 AGGREGATE,
                 named,
@@ -98,8 +98,9 @@ final class PlannedGroupedTable<K extends @Nullable Object, V extends @Nullable 
             Materialized<K, A, KeyValueStore<Bytes, byte[]>> materialized,
             SerdePair<K, A> fallback,
             TableOperation operation) {
-        String givenName = new NamedSettings(requireNonNull(named, "named")).name();
-        MaterializedSettings<K, A> settings = new MaterializedSettings<>(requireNonNull(materialized, "materialized"));
+        String givenName = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
+        MaterializedSettings<K, A> settings =
+                new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         // Unlike for streams, reduce() uses the same store prefix as aggregate().
         String storeName = PlannedTable.storeName(recorder, settings, AGGREGATE);
         RepartitionRoute route = route(givenName, storeName);

@@ -42,7 +42,7 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public KTable<Windowed<K>, Long> count(
             Named named, Materialized<K, Long, SessionStore<Bytes, byte[]>> materialized) {
-        if (new SessionSettings<>(requireNonNull(materialized, "materialized")).givenName() == null) {
+        if (new SessionSettings<>(requireNonNull(materialized, "materialized cannot be null")).givenName() == null) {
             grouped.takeNumber();
         }
         return countIn(named, materialized);
@@ -62,7 +62,7 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public KTable<Windowed<K>, V> reduce(
             Reducer<V> reducer, Named named, Materialized<K, V, SessionStore<Bytes, byte[]>> materialized) {
-        requireNonNull(reducer, "reducer");
+        requireNonNull(reducer, "reducer cannot be null");
         return aggregateIn(
                 PlannedGroupedStream.REDUCE,
                 named,
@@ -79,9 +79,9 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
             Merger<? super K, VOut> sessionMerger,
             Named named,
             Materialized<K, VOut, SessionStore<Bytes, byte[]>> materialized) {
-        requireNonNull(initializer, "initializer");
-        requireNonNull(aggregator, "aggregator");
-        requireNonNull(sessionMerger, "sessionMerger");
+        requireNonNull(initializer, "initializer cannot be null");
+        requireNonNull(aggregator, "aggregator cannot be null");
+        requireNonNull(sessionMerger, "sessionMerger cannot be null");
         return aggregateIn(
                 PlannedGroupedStream.AGGREGATE,
                 named,
@@ -98,7 +98,8 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
             SerdePair<K, A> fallback,
             SessionMerge<K, A> merge,
             AggregateStep<K, V, A> adding) {
-        SessionSettings<K, A> settings = new SessionSettings<>(requireNonNull(materialized, "materialized"));
+        SessionSettings<K, A> settings =
+                new SessionSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         SerdePair<K, A> known = settings.serdes().or(fallback);
         return grouped.aggregate(
                 prefix,
@@ -131,6 +132,6 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public SessionWindowedKStream<K, V> emitStrategy(EmitStrategy emitStrategy) {
-        return new PlannedSessions<>(grouped, windows, requireNonNull(emitStrategy, "emitStrategy"));
+        return new PlannedSessions<>(grouped, windows, requireNonNull(emitStrategy, "emitStrategy cannot be null"));
     }
 }

@@ -97,7 +97,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     }
 
     private KStream<K, V> filter(Predicate<? super K, ? super V> predicate, boolean accepted, Named named) {
-        requireNonNull(predicate, "predicate");
+        requireNonNull(predicate, "predicate cannot be null");
         FixedKeyProcessorSupplier<K, V, V> work = FilterRecords.where(predicate, accepted);
         return after(step(named, "KSTREAM-FILTER-", Effect.NONE, work), serdes, rekeyed);
     }
@@ -105,7 +105,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public <KOut extends @Nullable Object> KStream<KOut, V> selectKey(
             KeyValueMapper<? super K, ? super V, ? extends KOut> mapper, Named named) {
-        requireNonNull(mapper, "mapper");
+        requireNonNull(mapper, "mapper cannot be null");
         StreamStep step = step(named, "KSTREAM-KEY-SELECT-", Effect.CHANGES_KEYS, SelectKey.with(mapper));
         return after(step, new SerdePair<KOut, V>(null, serdes.value()), true);
     }
@@ -113,7 +113,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public <VOut extends @Nullable Object> KStream<K, VOut> mapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends VOut> mapper, Named named) {
-        requireNonNull(mapper, "mapper");
+        requireNonNull(mapper, "mapper cannot be null");
         FixedKeyProcessorSupplier<K, V, VOut> work = MapRecordValues.with(mapper);
         StreamStep step = step(named, "KSTREAM-MAPVALUES-", Effect.CHANGES_VALUES, work);
         return after(step, new SerdePair<K, VOut>(serdes.key(), null), rekeyed);
@@ -123,7 +123,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     public <KOut extends @Nullable Object, VOut extends @Nullable Object> KStream<KOut, VOut> map(
             KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KOut, ? extends VOut>> mapper,
             Named named) {
-        requireNonNull(mapper, "mapper");
+        requireNonNull(mapper, "mapper cannot be null");
         StreamStep step = step(named, "KSTREAM-MAP-", Effect.CHANGES_KEYS, MapRecords.with(mapper));
         return after(step, new SerdePair<KOut, VOut>(null, null), true);
     }
@@ -133,7 +133,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             KeyValueMapper<? super K, ? super V, ? extends Iterable<? extends KeyValue<? extends KOut, ? extends VOut>>>
                     mapper,
             Named named) {
-        requireNonNull(mapper, "mapper");
+        requireNonNull(mapper, "mapper cannot be null");
         StreamStep step = step(named, "KSTREAM-FLATMAP-", Effect.CHANGES_KEYS, FlatMapRecords.with(mapper));
         return after(step, new SerdePair<KOut, VOut>(null, null), true);
     }
@@ -141,7 +141,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public <VOut extends @Nullable Object> KStream<K, VOut> flatMapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends Iterable<? extends VOut>> mapper, Named named) {
-        requireNonNull(mapper, "mapper");
+        requireNonNull(mapper, "mapper cannot be null");
         FixedKeyProcessorSupplier<K, V, VOut> work = FlatMapRecordValues.with(mapper);
         StreamStep step = step(named, "KSTREAM-FLATMAPVALUES-", Effect.CHANGES_VALUES, work);
         return after(step, new SerdePair<K, VOut>(serdes.key(), null), rekeyed);
@@ -149,21 +149,21 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public void print(Printed<K, V> printed) {
-        PrintedSettings<K, V> settings = new PrintedSettings<>(requireNonNull(printed, "printed"));
+        PrintedSettings<K, V> settings = new PrintedSettings<>(requireNonNull(printed, "printed cannot be null"));
         String node = recorder.nodeName(settings.name(), "KSTREAM-PRINTER-");
         step(node, Effect.NONE, VisitRecords.with(settings.printer(name)));
     }
 
     @Override
     public void foreach(ForeachAction<? super K, ? super V> action, Named named) {
-        requireNonNull(action, "action");
+        requireNonNull(action, "action cannot be null");
         ProcessorSupplier<K, V, Void, Void> work = VisitRecords.with(action);
         step(named, "KSTREAM-FOREACH-", Effect.NONE, work);
     }
 
     @Override
     public KStream<K, V> peek(ForeachAction<? super K, ? super V> action, Named named) {
-        requireNonNull(action, "action");
+        requireNonNull(action, "action cannot be null");
         FixedKeyProcessorSupplier<K, V, V> work = PeekRecords.with(action);
         return after(step(named, "KSTREAM-PEEK-", Effect.NONE, work), serdes, rekeyed);
     }
@@ -171,7 +171,8 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public KStream<K, V> distinct(
             Duration window, Named named, Materialized<K, byte[], WindowStore<Bytes, byte[]>> materialized) {
-        DistinctSettings<K> settings = new DistinctSettings<>(requireNonNull(materialized, "materialized"));
+        DistinctSettings<K> settings =
+                new DistinctSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         KeyValueMapper<K, V, K> key = (recordKey, value) -> recordKey;
         return PlannedDistinct.of(this, window).by(key, named, settings, serdes.key());
     }
@@ -182,7 +183,8 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             KeyValueMapper<? super K, ? super V, ? extends I> identity,
             Named named,
             Materialized<I, byte[], WindowStore<Bytes, byte[]>> materialized) {
-        DistinctSettings<I> settings = new DistinctSettings<>(requireNonNull(materialized, "materialized"));
+        DistinctSettings<I> settings =
+                new DistinctSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         return PlannedDistinct.of(this, window).by(identity, named, settings, null);
     }
 
@@ -193,7 +195,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public KStream<K, V> merge(KStream<K, V> stream, Named named) {
-        if (!(requireNonNull(stream, "other stream") instanceof PlannedStream<K, V> other)
+        if (!(requireNonNull(stream, "other stream cannot be null") instanceof PlannedStream<K, V> other)
                 || other.recorder != recorder) {
             throw new IllegalArgumentException("stream " + name
                     + " can be merged only with a stream of the same StreamsBuilder, not with " + stream);
@@ -208,7 +210,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public KStream<K, V> repartition(Repartitioned<K, V> repartitioned) {
         RepartitionedSettings<K, V> settings =
-                new RepartitionedSettings<>(requireNonNull(repartitioned, "repartitioned"));
+                new RepartitionedSettings<>(requireNonNull(repartitioned, "repartitioned cannot be null"));
         String given = settings.name();
         OptionalInt partitions = settings.partitions();
         RepartitionRoute route = recorder.route(given != null ? given : recorder.nodeName("KSTREAM-REPARTITION-"));
@@ -220,18 +222,18 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public void to(String topic, Produced<K, V> produced) {
-        requireNonNull(topic, "topic");
+        requireNonNull(topic, "topic cannot be null");
         sink(new SinkNode.FixedTopic(TopicRef.external(topic)), produced);
     }
 
     @Override
     public void to(TopicNameExtractor<K, V> topicExtractor, Produced<K, V> produced) {
-        requireNonNull(topicExtractor, "topic extractor");
+        requireNonNull(topicExtractor, "topic extractor cannot be null");
         sink(new SinkNode.ChosenTopic(topicExtractor), produced);
     }
 
     private void sink(SinkNode.Target target, Produced<K, V> produced) {
-        ProducedSettings<K, V> settings = new ProducedSettings<>(requireNonNull(produced, "produced"));
+        ProducedSettings<K, V> settings = new ProducedSettings<>(requireNonNull(produced, "produced cannot be null"));
         String node = recorder.nodeName(settings.name(), "KSTREAM-SINK-");
         recorder.add(id -> new StreamSink(
                 id, node, List.of(origin), target, settings.serdes().or(serdes), settings.partitioner()));
@@ -240,7 +242,8 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public KTable<K, V> toTable(Named named, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         String givenName = nameOf(named);
-        MaterializedSettings<K, V> settings = new MaterializedSettings<>(requireNonNull(materialized, "materialized"));
+        MaterializedSettings<K, V> settings =
+                new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         String node = recorder.nodeName(givenName, "KSTREAM-TOTABLE-");
         String storeName = PlannedTable.storeName(recorder, settings, "KSTREAM-TOTABLE-");
         SerdePair<K, V> known = settings.serdes().or(serdes);
@@ -273,8 +276,8 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoinerWithKey<?, ?, ?, ?> joiner,
             Joined<K, V, VTable> joined) {
         PlannedTable<K, VTable> rows = PlannedTable.of(recorder, table);
-        requireNonNull(joiner, "joiner");
-        JoinedSettings<K, V, VTable> settings = new JoinedSettings<>(requireNonNull(joined, "joined"));
+        requireNonNull(joiner, "joiner cannot be null");
+        JoinedSettings<K, V, VTable> settings = new JoinedSettings<>(requireNonNull(joined, "joined cannot be null"));
         String given = settings.name();
         OptionalLong graceMs = settings.graceMs(TableVersions.historyRetentionMs(recorder.plan()::node, rows.origin()));
         SerdePair<K, V> known = settings.serdes().or(serdes);
@@ -294,7 +297,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoinerWithKey<? super K, ? super V, ? super VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         return PlannedStreamJoin.of(JoinType.INNER, this, otherStream, windows, streamJoined)
                 .with(joiner);
     }
@@ -305,7 +308,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoinerWithKey<? super K, ? super V, ? super @Nullable VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         return PlannedStreamJoin.of(JoinType.LEFT, this, otherStream, windows, streamJoined)
                 .with(joiner);
     }
@@ -316,7 +319,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoinerWithKey<? super K, ? super @Nullable V, ? super @Nullable VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         return PlannedStreamJoin.of(JoinType.OUTER, this, otherStream, windows, streamJoined)
                 .with(joiner);
     }
@@ -371,10 +374,10 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
                         PlannedGlobalTable.storeOf(recorder, globalTable),
                         keepsUnmatched,
                         (KeyValueMapper<@Nullable Object, Object, @Nullable Object>)
-                                requireNonNull(keySelector, "key selector"),
+                                requireNonNull(keySelector, "key selector cannot be null"),
                         (ValueJoinerWithStreamAndMappedKey<
                                         @Nullable Object, @Nullable Object, Object, @Nullable Object, @Nullable Object>)
-                                requireNonNull(joiner, "joiner"));
+                                requireNonNull(joiner, "joiner cannot be null"));
         String node = recorder.nodeName(nameOf(named), "KSTREAM-LEFTJOIN-"); // inner too, as in Kafka Streams
         GlobalTableJoin step = recorder.add(id -> new GlobalTableJoin(id, node, List.of(origin), keepsUnmatched, work));
         return new PlannedStream<>(recorder, step.id(), node, new SerdePair<K, VOut>(serdes.key(), null), rekeyed);
@@ -402,7 +405,8 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public KGroupedStream<K, V> groupByKey(Grouped<K, V> grouped) {
-        return new PlannedGroupedStream<>(this, new GroupedSettings<>(requireNonNull(grouped, "grouped")));
+        return new PlannedGroupedStream<>(
+                this, new GroupedSettings<>(requireNonNull(grouped, "grouped cannot be null")));
     }
 
     @Override
@@ -414,8 +418,8 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public <KOut extends @Nullable Object> KGroupedStream<KOut, V> groupBy(
             KeyValueMapper<? super K, ? super V, KOut> keySelector, Grouped<KOut, V> grouped) {
-        requireNonNull(keySelector, "key selector");
-        GroupedSettings<KOut, V> settings = new GroupedSettings<>(requireNonNull(grouped, "grouped"));
+        requireNonNull(keySelector, "key selector cannot be null");
+        GroupedSettings<KOut, V> settings = new GroupedSettings<>(requireNonNull(grouped, "grouped cannot be null"));
         String node = recorder.nodeName(settings.name(), "KSTREAM-KEY-SELECT-");
         StreamStep step = step(node, Effect.CHANGES_KEYS, SelectKey.with(keySelector));
         PlannedStream<KOut, V> selected = after(step, settings.serdes(), true);
@@ -445,7 +449,10 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     }
 
     private static void checkSupplier(Supplier<?> supplier) {
-        if (requireNonNull(requireNonNull(supplier, "processor supplier").get(), "processor of a supplier")
+        if (requireNonNull(
+                        requireNonNull(supplier, "processor supplier cannot be null")
+                                .get(),
+                        "processor of a supplier cannot be null")
                 == supplier.get()) {
             throw new IllegalArgumentException("processor supplier " + supplier
                     + " returned the same processor twice: return a new one at each call, as each task has its own");
@@ -453,7 +460,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     }
 
     private StreamStep processing(Named named, String prefix, StepWork work, String... stateStoreNames) {
-        List<String> stores = List.of(requireNonNull(stateStoreNames, "names of state stores"));
+        List<String> stores = List.of(requireNonNull(stateStoreNames, "names of state stores cannot be null"));
         String given = nameOf(named);
         String node = given != null ? given : recorder.nodeName(prefix); // takes no number for a given name
         return recorder.add(id -> new StreamStep(id, node, List.of(origin), Effect.OPAQUE, work, stores));
@@ -477,7 +484,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     }
 
     private static @Nullable String nameOf(Named named) {
-        return new NamedSettings(requireNonNull(named, "named")).name();
+        return new NamedSettings(requireNonNull(named, "named cannot be null")).name();
     }
 
     /** Returns the output of a step on this stream. */

@@ -1,6 +1,5 @@
 package io.streamwright.dsl;
 
-import io.streamwright.dsl.settings.JoinWindowsSettings;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.join.JoinType;
@@ -11,6 +10,7 @@ import io.streamwright.dsl.plan.Effect;
 import io.streamwright.dsl.plan.StepWork;
 import io.streamwright.dsl.plan.StreamJoin;
 import io.streamwright.dsl.plan.StreamStep;
+import io.streamwright.dsl.settings.JoinWindowsSettings;
 import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.dsl.settings.NamedSettings;
 import io.streamwright.dsl.settings.SerdePair;
@@ -57,14 +57,14 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
                     KStream<K, V2> otherStream,
                     JoinWindows windows,
                     StreamJoined<K, V1, V2> streamJoined) {
-        if (!(requireNonNull(otherStream, "other stream") instanceof PlannedStream<K, V2> right)
+        if (!(requireNonNull(otherStream, "other stream cannot be null") instanceof PlannedStream<K, V2> right)
                 || right.recorder() != left.recorder()) {
             throw new IllegalArgumentException("stream " + left.name()
                     + " can be joined only with a stream of the same StreamsBuilder, not with " + otherStream);
         }
-        JoinBounds reach = new JoinBounds(type, requireNonNull(windows, "windows"));
+        JoinBounds reach = new JoinBounds(type, requireNonNull(windows, "windows cannot be null"));
         StreamJoinedSettings<K, V1, V2> settings =
-                new StreamJoinedSettings<>(requireNonNull(streamJoined, "stream joined"), windows);
+                new StreamJoinedSettings<>(requireNonNull(streamJoined, "stream joined cannot be null"), windows);
         return new PlannedStreamJoin<>(left, right, reach, settings);
     }
 

@@ -87,7 +87,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public KTable<K, V> filter(Predicate<? super K, ? super V> predicate, Named named) {
-        return filter(predicate, true, requireNonNull(named, "named"), null);
+        return filter(predicate, true, requireNonNull(named, "named cannot be null"), null);
     }
 
     @Override
@@ -95,7 +95,11 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             Predicate<? super K, ? super V> predicate,
             Named named,
             Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
-        return filter(predicate, true, requireNonNull(named, "named"), requireNonNull(materialized, "materialized"));
+        return filter(
+                predicate,
+                true,
+                requireNonNull(named, "named cannot be null"),
+                requireNonNull(materialized, "materialized cannot be null"));
     }
 
     @Override
@@ -105,7 +109,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public KTable<K, V> filterNot(Predicate<? super K, ? super V> predicate, Named named) {
-        return filter(predicate, false, requireNonNull(named, "named"), null);
+        return filter(predicate, false, requireNonNull(named, "named cannot be null"), null);
     }
 
     @Override
@@ -113,7 +117,11 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             Predicate<? super K, ? super V> predicate,
             Named named,
             Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
-        return filter(predicate, false, requireNonNull(named, "named"), requireNonNull(materialized, "materialized"));
+        return filter(
+                predicate,
+                false,
+                requireNonNull(named, "named cannot be null"),
+                requireNonNull(materialized, "materialized cannot be null"));
     }
 
     private KTable<K, V> filter(
@@ -121,7 +129,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             boolean accepted,
             @Nullable Named named,
             @Nullable Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(predicate, "predicate");
+        requireNonNull(predicate, "predicate cannot be null");
         TableOperation operation = role -> FilterTable.where(predicate, accepted, role);
         ValueMapperWithKey<K, V, @Nullable V> rows =
                 (key, value) -> predicate.test(key, value) == accepted ? value : null;
@@ -136,7 +144,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends VR> mapper, Named named) {
-        return mapValuesIn(mapper, requireNonNull(named, "named"), null);
+        return mapValuesIn(mapper, requireNonNull(named, "named cannot be null"), null);
     }
 
     @Override
@@ -144,14 +152,17 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             ValueMapperWithKey<? super K, ? super V, ? extends VR> mapper,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        return mapValuesIn(mapper, requireNonNull(named, "named"), requireNonNull(materialized, "materialized"));
+        return mapValuesIn(
+                mapper,
+                requireNonNull(named, "named cannot be null"),
+                requireNonNull(materialized, "materialized cannot be null"));
     }
 
     private <VR extends @Nullable Object> KTable<K, VR> mapValuesIn(
             ValueMapperWithKey<? super K, ? super V, ? extends VR> mapper,
             Named named,
             @Nullable Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(mapper, "mapper");
+        requireNonNull(mapper, "mapper cannot be null");
         TableOperation operation = role -> MapTableValues.with(mapper, role);
         SerdePair<K, VR> fallback = new SerdePair<>(serdes.key(), null);
         return transform(
@@ -167,7 +178,8 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VR> transformerSupplier,
             Named named,
             String... stateStoreNames) {
-        return transformValuesIn(transformerSupplier, requireNonNull(named, "named"), null, stateStoreNames);
+        return transformValuesIn(
+                transformerSupplier, requireNonNull(named, "named cannot be null"), null, stateStoreNames);
     }
 
     @Override
@@ -176,8 +188,9 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized,
             Named named,
             String... stateStoreNames) {
-        requireNonNull(materialized, "materialized");
-        return transformValuesIn(transformerSupplier, requireNonNull(named, "named"), materialized, stateStoreNames);
+        requireNonNull(materialized, "materialized cannot be null");
+        return transformValuesIn(
+                transformerSupplier, requireNonNull(named, "named cannot be null"), materialized, stateStoreNames);
     }
 
     private <VR extends @Nullable Object> KTable<K, VR> transformValuesIn(
@@ -185,8 +198,8 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             Named named,
             @Nullable Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized,
             String... stateStoreNames) {
-        requireNonNull(supplier, "transformer supplier");
-        List<String> connected = List.of(requireNonNull(stateStoreNames, "names of state stores"));
+        requireNonNull(supplier, "transformer supplier cannot be null");
+        List<String> connected = List.of(requireNonNull(stateStoreNames, "names of state stores cannot be null"));
         TableOperation operation = role -> TransformTableValues.with(supplier, role);
         SerdePair<K, VR> fallback = new SerdePair<>(serdes.key(), null);
         RowOperation<K, V, VR> rows = new TransformRows<>(supplier, connected);
@@ -243,7 +256,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        return join(JoinType.INNER, other, joiner, named, requireNonNull(materialized, "materialized"));
+        return join(JoinType.INNER, other, joiner, named, requireNonNull(materialized, "materialized cannot be null"));
     }
 
     @Override
@@ -258,7 +271,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        return join(JoinType.LEFT, other, joiner, named, requireNonNull(materialized, "materialized"));
+        return join(JoinType.LEFT, other, joiner, named, requireNonNull(materialized, "materialized cannot be null"));
     }
 
     @Override
@@ -275,7 +288,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoiner<? super @Nullable V, ? super @Nullable VO, ? extends VR> joiner,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        return join(JoinType.OUTER, other, joiner, named, requireNonNull(materialized, "materialized"));
+        return join(JoinType.OUTER, other, joiner, named, requireNonNull(materialized, "materialized cannot be null"));
     }
 
     private <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> join(
@@ -284,9 +297,9 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner,
             Named named,
             @Nullable Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         PlannedTable<K, VO> other = of(recorder, otherTable);
-        String given = new NamedSettings(requireNonNull(named, "named")).name();
+        String given = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
         SerdePair<K, VR> fallback = new SerdePair<>(serdes.key(), null);
         SerdePair<K, VR> known = fallback;
         String storeName = null;
@@ -313,7 +326,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner,
             TableJoined<K, KO> tableJoined,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         return joinByForeignKey(JoinType.INNER, other, foreignKeyExtractor, joiner, tableJoined, materialized);
     }
 
@@ -325,7 +338,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
                     ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner,
                     TableJoined<K, KO> tableJoined,
                     Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         return joinByForeignKey(JoinType.LEFT, other, foreignKeyExtractor, joiner, tableJoined, materialized);
     }
 
@@ -337,10 +350,12 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
                     ValueJoiner<?, ?, ? extends VR> joiner,
                     TableJoined<K, KO> tableJoined,
                     Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor");
+        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         PlannedTable<KO, VO> other = of(recorder, otherTable);
-        TableJoinedSettings<K, KO> options = new TableJoinedSettings<>(requireNonNull(tableJoined, "tableJoined"));
-        MaterializedSettings<K, VR> keeping = new MaterializedSettings<>(requireNonNull(materialized, "materialized"));
+        TableJoinedSettings<K, KO> options =
+                new TableJoinedSettings<>(requireNonNull(tableJoined, "tableJoined cannot be null"));
+        MaterializedSettings<K, VR> keeping =
+                new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         ForeignKeyJoin.Names names = ForeignKeyNames.of(recorder, options.name());
         SerdePair<K, VR> known = keeping.serdes().or(new SerdePair<>(serdes.key(), null));
         Materialization store = keeping.in(storeName(recorder, keeping, ForeignKeyNames.RESULT), known);
@@ -357,7 +372,8 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
      */
     static <K extends @Nullable Object, V extends @Nullable Object> PlannedTable<K, V> of(
             PlanRecorder recorder, KTable<K, V> table) {
-        if (requireNonNull(table, "table") instanceof PlannedTable<K, V> planned && planned.recorder == recorder) {
+        if (requireNonNull(table, "table cannot be null") instanceof PlannedTable<K, V> planned
+                && planned.recorder == recorder) {
             return planned;
         }
         throw new IllegalArgumentException("only a table of the same StreamsBuilder can be joined, not " + table
@@ -366,7 +382,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public KTable<K, V> suppress(Suppressed<? super K> suppressed) {
-        SuppressedUntil<?> until = (SuppressedUntil<?>) requireNonNull(suppressed, "suppressed");
+        SuppressedUntil<?> until = (SuppressedUntil<?>) requireNonNull(suppressed, "suppressed cannot be null");
         String given = until.name();
         if (TableVersions.historyRetentionMs(recorder.plan()::node, origin).isPresent()) {
             throw new TopologyException("suppress() is only supported for non-versioned KTables: suppression "
@@ -391,7 +407,8 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public KStream<K, V> toStream(Named named) {
-        String node = recorder.nodeName(new NamedSettings(requireNonNull(named, "named")).name(), "KTABLE-TOSTREAM-");
+        String node = recorder.nodeName(
+                new NamedSettings(requireNonNull(named, "named cannot be null")).name(), "KTABLE-TOSTREAM-");
         ValueMapperWithKey<K, Change<V>, @Nullable V> newest = (key, change) -> change.newValue();
         FixedKeyProcessorSupplier<K, Change<V>, @Nullable V> work =
                 MapRecordValues.<K, Change<V>, @Nullable V>with(newest);
@@ -404,8 +421,8 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
     public <KR extends @Nullable Object, VR extends @Nullable Object> KGroupedTable<KR, VR> groupBy(
             KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KR, ? extends VR>> selector,
             Grouped<KR, VR> grouped) {
-        requireNonNull(selector, "selector");
-        GroupedSettings<KR, VR> settings = new GroupedSettings<>(requireNonNull(grouped, "grouped"));
+        requireNonNull(selector, "selector cannot be null");
+        GroupedSettings<KR, VR> settings = new GroupedSettings<>(requireNonNull(grouped, "grouped cannot be null"));
         String node = recorder.nodeName(settings.name(), "KTABLE-SELECT-");
         Regrouping step = recorder.add(id -> new Regrouping(id, node, List.of(origin), RegroupTable.by(selector)));
         return new PlannedGroupedTable<>(recorder, step.id(), settings);

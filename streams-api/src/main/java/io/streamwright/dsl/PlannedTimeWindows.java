@@ -41,7 +41,8 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
     @Override
     public KTable<Windowed<K>, Long> count(
             Named named, Materialized<K, Long, WindowStore<Bytes, byte[]>> materialized) {
-        WindowedSettings<K, Long> settings = new WindowedSettings<>(requireNonNull(materialized, "materialized"));
+        WindowedSettings<K, Long> settings =
+                new WindowedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         if (settings.givenName() == null && !windowing.isSliding()) {
             grouped.takeNumber();
         }
@@ -58,7 +59,7 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
     @Override
     public KTable<Windowed<K>, V> reduce(
             Reducer<V> reducer, Named named, Materialized<K, V, WindowStore<Bytes, byte[]>> materialized) {
-        AggregateStep<K, V, V> adding = AggregateStep.adding(requireNonNull(reducer, "reducer"));
+        AggregateStep<K, V, V> adding = AggregateStep.adding(requireNonNull(reducer, "reducer cannot be null"));
         return aggregateIn(PlannedGroupedStream.REDUCE, named, materialized, grouped.serdes(), adding);
     }
 
@@ -69,7 +70,8 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
             Named named,
             Materialized<K, VOut, WindowStore<Bytes, byte[]>> materialized) {
         AggregateStep<K, V, VOut> adding = AggregateStep.adding(
-                requireNonNull(initializer, "initializer"), requireNonNull(aggregator, "aggregator"));
+                requireNonNull(initializer, "initializer cannot be null"),
+                requireNonNull(aggregator, "aggregator cannot be null"));
         SerdePair<K, VOut> fallback = new SerdePair<>(grouped.serdes().key(), null);
         return aggregateIn(PlannedGroupedStream.AGGREGATE, named, materialized, fallback, adding);
     }
@@ -80,7 +82,8 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
             Materialized<K, A, WindowStore<Bytes, byte[]>> materialized,
             SerdePair<K, A> fallback,
             AggregateStep<K, V, A> adding) {
-        WindowedSettings<K, A> settings = new WindowedSettings<>(requireNonNull(materialized, "materialized"));
+        WindowedSettings<K, A> settings =
+                new WindowedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         SerdePair<K, A> known = settings.serdes().or(fallback);
         return grouped.aggregate(
                 prefix,
@@ -119,7 +122,7 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
 
     @Override
     public TimeWindowedKStream<K, V> emitStrategy(EmitStrategy emitStrategy) {
-        requireNonNull(emitStrategy, "emitStrategy");
+        requireNonNull(emitStrategy, "emitStrategy cannot be null");
         if (!windowing.close() && emitStrategy.type() == EmitStrategy.StrategyType.ON_WINDOW_CLOSE) {
             throw new IllegalArgumentException(
                     "unlimited windows never close: there is no final result to wait for, take EmitStrategy.onWindowUpdate");

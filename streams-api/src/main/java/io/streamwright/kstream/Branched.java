@@ -47,36 +47,36 @@ public class Branched<K extends @Nullable Object, V extends @Nullable Object>
 
     /** Names a branch, which is added unchanged to the map of branches. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Branched<K, V> as(String name) {
-        return new Branched<>(requireNonNull(name, "name"), null, null);
+        return new Branched<>(requireNonNull(name, "name cannot be null"), null, null);
     }
 
     /** Applies the function to the branch and adds the result, unless null, to the map of branches. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Branched<K, V> withFunction(
             Function<? super KStream<K, V>, ? extends @Nullable KStream<K, V>> chain) {
-        return new Branched<>(null, requireNonNull(chain, "chain function"), null);
+        return new Branched<>(null, requireNonNull(chain, "chain function cannot be null"), null);
     }
 
     /** Passes the branch to the consumer and omits it from the map of branches. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Branched<K, V> withConsumer(
             Consumer<KStream<K, V>> chain) {
-        return new Branched<>(null, null, requireNonNull(chain, "chain consumer"));
+        return new Branched<>(null, null, requireNonNull(chain, "chain consumer cannot be null"));
     }
 
     /** Applies the function to a named branch and adds the result, unless null, to the map of branches. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Branched<K, V> withFunction(
             Function<? super KStream<K, V>, ? extends @Nullable KStream<K, V>> chain, @Nullable String name) {
-        return new Branched<>(name, requireNonNull(chain, "chain function"), null);
+        return new Branched<>(name, requireNonNull(chain, "chain function cannot be null"), null);
     }
 
     /** Passes a named branch to the consumer and omits it from the map of branches. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Branched<K, V> withConsumer(
             Consumer<? super KStream<K, V>> chain, @Nullable String name) {
-        return new Branched<>(name, null, requireNonNull(chain, "chain consumer"));
+        return new Branched<>(name, null, requireNonNull(chain, "chain consumer cannot be null"));
     }
 
     /** Returns a copy with the given name. */
     @Override
     public Branched<K, V> withName(String name) {
-        return new Branched<>(requireNonNull(name, "name"), chainFunction, chainConsumer);
+        return new Branched<>(requireNonNull(name, "name cannot be null"), chainFunction, chainConsumer);
     }
 }

@@ -51,6 +51,7 @@ public record BufferLimits(
     }
 
     BufferLimits withChangelog(Map<String, String> config) {
-        return new BufferLimits(maxRecords, maxBytes, emitsEarly, true, requireNonNull(config, "config"));
+        return new BufferLimits(
+                maxRecords, maxBytes, emitsEarly, true, requireNonNull(config, "config cannot be null"));
     }
 }

@@ -1,9 +1,9 @@
 package io.streamwright.kstream;
 
-import io.streamwright.Topology;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.AutoOffsetReset;
+import io.streamwright.Topology;
 import io.streamwright.processor.TimestampExtractor;
 import java.util.Objects;
 import org.apache.kafka.common.serialization.Serde;
@@ -93,24 +93,32 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
         return new Consumed<>(null, null, null, resetPolicy, null);
     }
 
-    
-/**
- * Sets serdes, timestamp extractor and reset policy.
- *
- * @deprecated use {@link AutoOffsetReset}
- */
-@Deprecated
-public static <K extends @Nullable Object, V extends @Nullable Object> Consumed<K, V> with(@Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde, @Nullable TimestampExtractor timestampExtractor, Topology.@Nullable AutoOffsetReset resetPolicy) { return with(keySerde, valueSerde, timestampExtractor, (AutoOffsetReset) resetPolicy); }
+    /**
+     * Sets serdes, timestamp extractor and reset policy.
+     *
+     * @deprecated use {@link AutoOffsetReset}
+     */
+    @Deprecated
+    public static <K extends @Nullable Object, V extends @Nullable Object> Consumed<K, V> with(
+            @Nullable Serde<K> keySerde,
+            @Nullable Serde<V> valueSerde,
+            @Nullable TimestampExtractor timestampExtractor,
+            Topology.@Nullable AutoOffsetReset resetPolicy) {
+        return with(keySerde, valueSerde, timestampExtractor, (AutoOffsetReset) resetPolicy);
+    }
 
-/**
- * Sets the reset policy.
- *
- * @deprecated use {@link AutoOffsetReset}
- */
-@Deprecated
-public static <K extends @Nullable Object, V extends @Nullable Object> Consumed<K, V> with(Topology.@Nullable AutoOffsetReset resetPolicy) { return with((AutoOffsetReset) resetPolicy); }
+    /**
+     * Sets the reset policy.
+     *
+     * @deprecated use {@link AutoOffsetReset}
+     */
+    @Deprecated
+    public static <K extends @Nullable Object, V extends @Nullable Object> Consumed<K, V> with(
+            Topology.@Nullable AutoOffsetReset resetPolicy) {
+        return with((AutoOffsetReset) resetPolicy);
+    }
 
-/** Sets the name of the source; a table adds {@code -source} to it. */
+    /** Sets the name of the source; a table adds {@code -source} to it. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Consumed<K, V> as(
             @Nullable String processorName) {
         return new Consumed<>(null, null, null, null, processorName);
@@ -140,18 +148,20 @@ public static <K extends @Nullable Object, V extends @Nullable Object> Consumed<
         return this;
     }
 
-/**
- * Sets the reset policy.
- *
- * @deprecated use {@link AutoOffsetReset}
- */
-@Deprecated
-public Consumed<K, V> withOffsetResetPolicy(Topology.@Nullable AutoOffsetReset resetPolicy) { return withOffsetResetPolicy((AutoOffsetReset) resetPolicy); }
+    /**
+     * Sets the reset policy.
+     *
+     * @deprecated use {@link AutoOffsetReset}
+     */
+    @Deprecated
+    public Consumed<K, V> withOffsetResetPolicy(Topology.@Nullable AutoOffsetReset resetPolicy) {
+        return withOffsetResetPolicy((AutoOffsetReset) resetPolicy);
+    }
 
     /** Sets the name of the source. Returns this. */
     @Override
     public Consumed<K, V> withName(String processorName) {
-        this.processorName = requireNonNull(processorName, "processor name");
+        this.processorName = requireNonNull(processorName, "processor name cannot be null");
         return this;
     }
 

@@ -70,7 +70,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     /** Gives each record a new value. */
     default <VOut extends @Nullable Object> KStream<K, VOut> mapValues(
             ValueMapper<? super V, ? extends VOut> mapper, Named named) {
-        requireNonNull(mapper, "mapper");
+        requireNonNull(mapper, "mapper cannot be null");
         ValueMapperWithKey<K, V, VOut> withKey = (key, value) -> mapper.apply(value);
         return mapValues(withKey, named);
     }
@@ -131,7 +131,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     /** Maps each record to zero or more records with the same key. */
     default <VOut extends @Nullable Object> KStream<K, VOut> flatMapValues(
             ValueMapper<? super V, ? extends Iterable<? extends VOut>> mapper, Named named) {
-        requireNonNull(mapper, "mapper");
+        requireNonNull(mapper, "mapper cannot be null");
         ValueMapperWithKey<K, V, Iterable<? extends VOut>> withKey = (key, value) -> mapper.apply(value);
         return flatMapValues(withKey, named);
     }
@@ -207,7 +207,9 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
      * @throws IllegalArgumentException if the window is too short, or the retention not longer than it
      */
     default KStream<K, V> distinct(
-            Duration window, Named named, Materialized<K, byte[], WindowStore<Bytes, byte[]>> materialized) { throw new UnsupportedOperationException(getClass().getName() + " does not implement distinct"); }
+            Duration window, Named named, Materialized<K, byte[], WindowStore<Bytes, byte[]>> materialized) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement distinct");
+    }
 
     /** Deduplicates by an extracted id, forwarding only the first record within the time window. */
     default <I extends @Nullable Object> KStream<K, V> distinct(
@@ -238,7 +240,9 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             Duration window,
             KeyValueMapper<? super K, ? super V, ? extends I> identity,
             Named named,
-            Materialized<I, byte[], WindowStore<Bytes, byte[]>> materialized) { throw new UnsupportedOperationException(getClass().getName() + " does not implement distinct"); }
+            Materialized<I, byte[], WindowStore<Bytes, byte[]>> materialized) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement distinct");
+    }
 
     /** Splits the stream into branches. */
     default BranchedKStream<K, V> split() {
@@ -405,7 +409,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             KTable<K, VTable> table,
             ValueJoiner<? super V, ? super VTable, ? extends VOut> joiner,
             Joined<K, V, VTable> joined) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         ValueJoinerWithKey<K, V, VTable, VOut> withKey = (key, value, row) -> joiner.apply(value, row);
         return join(table, withKey, joined);
     }
@@ -442,7 +446,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             KTable<K, VTable> table,
             ValueJoiner<? super V, ? super @Nullable VTable, ? extends VOut> joiner,
             Joined<K, V, VTable> joined) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
         ValueJoinerWithKey<K, V, @Nullable VTable, VOut> withKey = (key, value, row) -> joiner.apply(value, row);
         return leftJoin(table, withKey, joined);
@@ -484,7 +488,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             ValueJoiner<? super V, ? super VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         ValueJoinerWithKey<K, V, VRight, VOut> withKey = (key, left, right) -> joiner.apply(left, right);
         return join(otherStream, withKey, windows, streamJoined);
     }
@@ -530,7 +534,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             ValueJoiner<? super V, ? super @Nullable VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
         ValueJoinerWithKey<K, V, @Nullable VRight, VOut> withKey = (key, left, right) -> joiner.apply(left, right);
         return leftJoin(otherStream, withKey, windows, streamJoined);
@@ -582,7 +586,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             ValueJoiner<? super @Nullable V, ? super @Nullable VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
         ValueJoinerWithKey<K, @Nullable V, @Nullable VRight, VOut> withKey =
                 (key, left, right) -> joiner.apply(left, right);
@@ -635,28 +639,43 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
                     KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector,
                     ValueJoiner<? super V, ? super GlobalValue, ? extends VOut> joiner,
                     Named named) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         ValueJoinerWithStreamAndMappedKey<K, GlobalKey, V, GlobalValue, VOut> withKeys =
                 (key, tableKey, value, row) -> joiner.apply(value, row);
         return join(globalTable, keySelector, withKeys, named);
     }
 
-/**
- * Inner-joins each record with a global table. The joiner receives the stream's key.
- *
- * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
- */
-@Deprecated
-default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(GlobalKTable<GlobalKey, GlobalValue> globalTable, KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector, ValueJoinerWithKey<? super K, ? super V, ? super GlobalValue, ? extends VOut> joiner) { return join(globalTable, keySelector, joiner, Named.unnamed()); }
+    /**
+     * Inner-joins each record with a global table. The joiner receives the stream's key.
+     *
+     * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
+     */
+    @Deprecated
+    default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
+            KStream<K, VOut> join(
+                    GlobalKTable<GlobalKey, GlobalValue> globalTable,
+                    KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector,
+                    ValueJoinerWithKey<? super K, ? super V, ? super GlobalValue, ? extends VOut> joiner) {
+        return join(globalTable, keySelector, joiner, Named.unnamed());
+    }
 
-/**
- * Inner-joins each record with a global table. The joiner receives the stream's key.
- *
- * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
- */
-@Deprecated
-default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(GlobalKTable<GlobalKey, GlobalValue> globalTable, KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector, ValueJoinerWithKey<? super K, ? super V, ? super GlobalValue, ? extends VOut> joiner, Named named) { requireNonNull(joiner, "joiner");
-ValueJoinerWithStreamAndMappedKey<K, GlobalKey, V, GlobalValue, VOut> withKeys = (key, tableKey, value, row) -> joiner.apply(key, value, row); return join(globalTable, keySelector, withKeys, named); }
+    /**
+     * Inner-joins each record with a global table. The joiner receives the stream's key.
+     *
+     * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
+     */
+    @Deprecated
+    default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
+            KStream<K, VOut> join(
+                    GlobalKTable<GlobalKey, GlobalValue> globalTable,
+                    KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector,
+                    ValueJoinerWithKey<? super K, ? super V, ? super GlobalValue, ? extends VOut> joiner,
+                    Named named) {
+        requireNonNull(joiner, "joiner cannot be null");
+        ValueJoinerWithStreamAndMappedKey<K, GlobalKey, V, GlobalValue, VOut> withKeys =
+                (key, tableKey, value, row) -> joiner.apply(key, value, row);
+        return join(globalTable, keySelector, withKeys, named);
+    }
 
     /**
      * Inner-joins each record with a global table, on a key derived from the record. Later table updates produce no
@@ -707,30 +726,45 @@ ValueJoinerWithStreamAndMappedKey<K, GlobalKey, V, GlobalValue, VOut> withKeys =
                     KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector,
                     ValueJoiner<? super V, ? super @Nullable GlobalValue, ? extends VOut> joiner,
                     Named named) {
-        requireNonNull(joiner, "joiner");
+        requireNonNull(joiner, "joiner cannot be null");
         @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
         ValueJoinerWithStreamAndMappedKey<K, @Nullable GlobalKey, V, @Nullable GlobalValue, VOut> withKeys =
                 (key, tableKey, value, row) -> joiner.apply(value, row);
         return leftJoin(globalTable, keySelector, withKeys, named);
     }
 
-/**
- * Left-joins each record with a global table. The joiner receives the stream's key.
- *
- * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
- */
-@Deprecated
-default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(GlobalKTable<GlobalKey, GlobalValue> globalTable, KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector, ValueJoinerWithKey<? super K, ? super V, ? super @Nullable GlobalValue, ? extends VOut> joiner) { return leftJoin(globalTable, keySelector, joiner, Named.unnamed()); }
+    /**
+     * Left-joins each record with a global table. The joiner receives the stream's key.
+     *
+     * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
+     */
+    @Deprecated
+    default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
+            KStream<K, VOut> leftJoin(
+                    GlobalKTable<GlobalKey, GlobalValue> globalTable,
+                    KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector,
+                    ValueJoinerWithKey<? super K, ? super V, ? super @Nullable GlobalValue, ? extends VOut> joiner) {
+        return leftJoin(globalTable, keySelector, joiner, Named.unnamed());
+    }
 
-/**
- * Left-joins each record with a global table. The joiner receives the stream's key.
- *
- * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
- */
-@Deprecated
-default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(GlobalKTable<GlobalKey, GlobalValue> globalTable, KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector, ValueJoinerWithKey<? super K, ? super V, ? super @Nullable GlobalValue, ? extends VOut> joiner, Named named) { requireNonNull(joiner, "joiner");
-@SuppressWarnings("NullAway") // as above
-ValueJoinerWithStreamAndMappedKey<K, @Nullable GlobalKey, V, @Nullable GlobalValue, VOut> withKeys = (key, tableKey, value, row) -> joiner.apply(key, value, row); return leftJoin(globalTable, keySelector, withKeys, named); }
+    /**
+     * Left-joins each record with a global table. The joiner receives the stream's key.
+     *
+     * @deprecated use a {@link ValueJoinerWithStreamAndMappedKey}
+     */
+    @Deprecated
+    default <GlobalKey extends @Nullable Object, GlobalValue extends @Nullable Object, VOut extends @Nullable Object>
+            KStream<K, VOut> leftJoin(
+                    GlobalKTable<GlobalKey, GlobalValue> globalTable,
+                    KeyValueMapper<? super K, ? super V, ? extends @Nullable GlobalKey> keySelector,
+                    ValueJoinerWithKey<? super K, ? super V, ? super @Nullable GlobalValue, ? extends VOut> joiner,
+                    Named named) {
+        requireNonNull(joiner, "joiner cannot be null");
+        @SuppressWarnings("NullAway") // as above
+        ValueJoinerWithStreamAndMappedKey<K, @Nullable GlobalKey, V, @Nullable GlobalValue, VOut> withKeys =
+                (key, tableKey, value, row) -> joiner.apply(key, value, row);
+        return leftJoin(globalTable, keySelector, withKeys, named);
+    }
 
     /**
      * Left-joins each record with a global table, on a key derived from the record. The joiner receives null if there

@@ -77,7 +77,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     /** Gives each row a new value, under a name. */
     default <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapper<? super V, ? extends VR> mapper, Named named) {
-        requireNonNull(mapper, "mapper");
+        requireNonNull(mapper, "mapper cannot be null");
         ValueMapperWithKey<K, V, VR> withKey = (key, value) -> mapper.apply(value);
         return mapValues(withKey, named);
     }
@@ -104,7 +104,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             ValueMapper<? super V, ? extends VR> mapper,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(mapper, "mapper");
+        requireNonNull(mapper, "mapper cannot be null");
         ValueMapperWithKey<K, V, VR> withKey = (key, value) -> mapper.apply(value);
         return mapValues(withKey, named, materialized);
     }
@@ -318,7 +318,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             KTable<KO, VO> other,
             Function<? super V, ? extends @Nullable KO> foreignKeyExtractor,
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner) {
-        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor");
+        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return join(
                 other,
                 (key, value) -> foreignKeyExtractor.apply(value),
@@ -333,7 +333,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             Function<? super V, ? extends @Nullable KO> foreignKeyExtractor,
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner,
             TableJoined<K, KO> tableJoined) {
-        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor");
+        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return join(
                 other,
                 (key, value) -> foreignKeyExtractor.apply(value),
@@ -348,7 +348,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             Function<? super V, ? extends @Nullable KO> foreignKeyExtractor,
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor");
+        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return join(
                 other,
                 (key, value) -> foreignKeyExtractor.apply(value),
@@ -364,7 +364,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner,
             TableJoined<K, KO> tableJoined,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor");
+        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return join(other, (key, value) -> foreignKeyExtractor.apply(value), joiner, tableJoined, materialized);
     }
 
@@ -423,7 +423,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                     KTable<KO, VO> other,
                     Function<? super V, ? extends @Nullable KO> foreignKeyExtractor,
                     ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner) {
-        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor");
+        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return leftJoin(
                 other,
                 (key, value) -> foreignKeyExtractor.apply(value),
@@ -439,7 +439,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                     Function<? super V, ? extends @Nullable KO> foreignKeyExtractor,
                     ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner,
                     TableJoined<K, KO> tableJoined) {
-        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor");
+        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return leftJoin(
                 other,
                 (key, value) -> foreignKeyExtractor.apply(value),
@@ -455,7 +455,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                     Function<? super V, ? extends @Nullable KO> foreignKeyExtractor,
                     ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner,
                     Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor");
+        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return leftJoin(
                 other,
                 (key, value) -> foreignKeyExtractor.apply(value),
@@ -472,7 +472,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                     ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner,
                     TableJoined<K, KO> tableJoined,
                     Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor");
+        requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return leftJoin(other, (key, value) -> foreignKeyExtractor.apply(value), joiner, tableJoined, materialized);
     }
 

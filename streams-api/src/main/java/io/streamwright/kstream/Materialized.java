@@ -88,7 +88,7 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
     /** Sets the kind of store. */
     public static <K extends @Nullable Object, V extends @Nullable Object, S extends StateStore>
             Materialized<K, V, S> as(DslStoreSuppliers storeSuppliers) {
-        requireNonNull(storeSuppliers, "store type");
+        requireNonNull(storeSuppliers, "store type cannot be null");
         Materialized<K, V, S> result = new Materialized<>(null, null);
         result.dslStoreSuppliers = storeSuppliers;
         return result;
@@ -101,26 +101,26 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
      */
     public static <K extends @Nullable Object, V extends @Nullable Object, S extends StateStore>
             Materialized<K, V, S> as(String storeName) {
-        Named.validate(requireNonNull(storeName, "store name"));
+        Named.validate(requireNonNull(storeName, "store name cannot be null"));
         return new Materialized<>(null, storeName);
     }
 
     /** Uses the given store supplier. A versioned store makes the table versioned (KIP-914) and needs no caching. */
     public static <K extends @Nullable Object, V extends @Nullable Object>
             Materialized<K, V, KeyValueStore<Bytes, byte[]>> as(KeyValueBytesStoreSupplier supplier) {
-        return new Materialized<>(requireNonNull(supplier, "store supplier"), null);
+        return new Materialized<>(requireNonNull(supplier, "store supplier cannot be null"), null);
     }
 
     /** Uses the given window store supplier. */
     public static <K extends @Nullable Object, V extends @Nullable Object>
             Materialized<K, V, WindowStore<Bytes, byte[]>> as(WindowBytesStoreSupplier supplier) {
-        return new Materialized<>(requireNonNull(supplier, "store supplier"), null);
+        return new Materialized<>(requireNonNull(supplier, "store supplier cannot be null"), null);
     }
 
     /** Uses the given session store supplier. */
     public static <K extends @Nullable Object, V extends @Nullable Object>
             Materialized<K, V, SessionStore<Bytes, byte[]>> as(SessionBytesStoreSupplier supplier) {
-        return new Materialized<>(requireNonNull(supplier, "store supplier"), null);
+        return new Materialized<>(requireNonNull(supplier, "store supplier cannot be null"), null);
     }
 
     /** Sets the serdes; null inherits from upstream, or else from the configuration. */
@@ -215,7 +215,7 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
      * @throws IllegalArgumentException if a store supplier is already set
      */
     public Materialized<K, V, S> withStoreType(DslStoreSuppliers storeSuppliers) throws IllegalArgumentException {
-        requireNonNull(storeSuppliers, "store type");
+        requireNonNull(storeSuppliers, "store type cannot be null");
         if (storeSupplier != null) {
             throw new IllegalArgumentException(
                     "store " + storeSupplier.name()

@@ -22,7 +22,7 @@ public class Named implements NamedOperation<Named> {
 
     /** Copies a name. */
     protected Named(Named named) {
-        this.name = requireNonNull(named, "named").name;
+        this.name = requireNonNull(named, "named cannot be null").name;
     }
 
     /**
@@ -49,7 +49,7 @@ public class Named implements NamedOperation<Named> {
      * @throws TopologyException if the name is invalid
      */
     public static Named as(String name) {
-        return new Named(requireNonNull(name, "name"));
+        return new Named(requireNonNull(name, "name cannot be null"));
     }
 
     @Override

@@ -17,7 +17,7 @@ final class Periods {
      */
     static long ms(Duration period, String name) {
         try {
-            return requireNonNull(period, name).toMillis();
+            return requireNonNull(period, () -> name + " cannot be null").toMillis();
         } catch (ArithmeticException e) {
             throw new IllegalArgumentException(name + "=" + period + " is too long for milliseconds in a long", e);
         }

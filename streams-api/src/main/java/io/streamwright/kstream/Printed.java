@@ -49,7 +49,7 @@ public class Printed<K extends @Nullable Object, V extends @Nullable Object> imp
      * @throws TopologyException if the file cannot be written
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> Printed<K, V> toFile(String filePath) {
-        if (requireNonNull(filePath, "file path").isBlank()) {
+        if (requireNonNull(filePath, "file path cannot be null").isBlank()) {
             throw new TopologyException("a stream is to be printed to a file without a name: name the file");
         }
         try {
@@ -67,20 +67,20 @@ public class Printed<K extends @Nullable Object, V extends @Nullable Object> imp
 
     /** Sets the label printed before each record. Returns this. */
     public Printed<K, V> withLabel(String label) {
-        this.label = requireNonNull(label, "label");
+        this.label = requireNonNull(label, "label cannot be null");
         return this;
     }
 
     /** Sets how a record is turned into text. Returns this. */
     public Printed<K, V> withKeyValueMapper(KeyValueMapper<? super K, ? super V, String> mapper) {
-        this.mapper = requireNonNull(mapper, "mapper");
+        this.mapper = requireNonNull(mapper, "mapper cannot be null");
         return this;
     }
 
     /** Sets the name of the printing node. Returns this. */
     @Override
     public Printed<K, V> withName(String processorName) {
-        this.processorName = requireNonNull(processorName, "processor name");
+        this.processorName = requireNonNull(processorName, "processor name cannot be null");
         return this;
     }
 }

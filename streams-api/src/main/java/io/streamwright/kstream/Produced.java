@@ -112,7 +112,7 @@ public class Produced<K extends @Nullable Object, V extends @Nullable Object>
     /** Sets the name of the sink. Returns this. */
     @Override
     public Produced<K, V> withName(String name) {
-        this.processorName = requireNonNull(name, "name");
+        this.processorName = requireNonNull(name, "name cannot be null");
         return this;
     }
 

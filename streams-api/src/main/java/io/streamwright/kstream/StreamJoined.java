@@ -148,7 +148,7 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
 
     /** Returns a copy with the given store type (KIP-954). Explicit store suppliers take precedence. */
     public StreamJoined<K, V1, V2> withDslStoreSuppliers(DslStoreSuppliers dslStoreSuppliers) {
-        requireNonNull(dslStoreSuppliers, "store type");
+        requireNonNull(dslStoreSuppliers, "store type cannot be null");
         Suppliers suppliers = new Suppliers(dslStoreSuppliers, thisStoreSupplier, otherStoreSupplier);
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers, name, storeName, changelogs());
     }
@@ -158,7 +158,7 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
      * WindowBytesStoreSupplier)}.
      */
     public StreamJoined<K, V1, V2> withThisStoreSupplier(WindowBytesStoreSupplier thisStoreSupplier) {
-        requireNonNull(thisStoreSupplier, "supplier of this stream's store");
+        requireNonNull(thisStoreSupplier, "supplier of this stream's store cannot be null");
         Suppliers suppliers = new Suppliers(dslStoreSuppliers, thisStoreSupplier, otherStoreSupplier);
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers, name, storeName, changelogs());
     }
@@ -168,7 +168,7 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
      * WindowBytesStoreSupplier)}.
      */
     public StreamJoined<K, V1, V2> withOtherStoreSupplier(WindowBytesStoreSupplier otherStoreSupplier) {
-        requireNonNull(otherStoreSupplier, "supplier of the other stream's store");
+        requireNonNull(otherStoreSupplier, "supplier of the other stream's store cannot be null");
         Suppliers suppliers = new Suppliers(dslStoreSuppliers, thisStoreSupplier, otherStoreSupplier);
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers, name, storeName, changelogs());
     }
@@ -212,7 +212,7 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
         static final Changelogs WITHOUT_SETTINGS = new Changelogs(true, Map.of());
 
         Changelogs {
-            config = Map.copyOf(requireNonNull(config, "settings of the changelog topics"));
+            config = Map.copyOf(requireNonNull(config, "settings of the changelog topics cannot be null"));
         }
     }
 }

@@ -27,7 +27,8 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
      * @param bufferConfig an unbounded buffer or one that fails when full, since an early result would not be final
      */
     static Suppressed<Windowed<?>> untilWindowCloses(StrictBufferConfig bufferConfig) {
-        return SuppressedUntil.windowCloses(BufferLimits.of(requireNonNull(bufferConfig, "bufferConfig")));
+        return SuppressedUntil.windowCloses(
+                BufferLimits.of(requireNonNull(bufferConfig, "bufferConfig cannot be null")));
     }
 
     /**
@@ -39,8 +40,8 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
     static <K extends @Nullable Object> Suppressed<K> untilTimeLimit(
             Duration timeToWaitForMoreEvents, BufferConfig<?> bufferConfig) {
         return SuppressedUntil.timeLimit(
-                requireNonNull(timeToWaitForMoreEvents, "timeToWaitForMoreEvents"),
-                BufferLimits.of(requireNonNull(bufferConfig, "bufferConfig")));
+                requireNonNull(timeToWaitForMoreEvents, "timeToWaitForMoreEvents cannot be null"),
+                BufferLimits.of(requireNonNull(bufferConfig, "bufferConfig cannot be null")));
     }
 
     /** Names the operator. Its store gets the same name with the suffix {@code -store}. */

@@ -18,7 +18,7 @@ public class Windowed<K extends @Nullable Object> {
     /** Pairs a key with a window. */
     public Windowed(K key, Window window) {
         this.key = key;
-        this.window = requireNonNull(window, "window");
+        this.window = requireNonNull(window, "window cannot be null");
     }
 
     /** Returns the key. */

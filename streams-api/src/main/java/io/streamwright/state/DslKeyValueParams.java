@@ -22,8 +22,8 @@ public class DslKeyValueParams {
 
     /** Creates parameters for a store with the given value format (KIP-1285). */
     public DslKeyValueParams(String name, DslStoreFormat dslStoreFormat) {
-        this.name = Objects.requireNonNull(name, "name of a store");
-        this.dslStoreFormat = Objects.requireNonNull(dslStoreFormat, "dslStoreFormat");
+        this.name = Objects.requireNonNull(name, "name of a store cannot be null");
+        this.dslStoreFormat = Objects.requireNonNull(dslStoreFormat, "dslStoreFormat cannot be null");
     }
 
     /** Returns the store's name. */

@@ -36,10 +36,10 @@ public class DslSessionParams {
      */
     public DslSessionParams(
             String name, Duration retentionPeriod, EmitStrategy emitStrategy, DslStoreFormat storeFormat) {
-        this.name = requireNonNull(name, "name of a store");
-        this.retentionPeriod = requireNonNull(retentionPeriod, "retentionPeriod");
-        this.emitStrategy = requireNonNull(emitStrategy, "emitStrategy");
-        this.storeFormat = requireNonNull(storeFormat, "storeFormat");
+        this.name = requireNonNull(name, "name of a store cannot be null");
+        this.retentionPeriod = requireNonNull(retentionPeriod, "retentionPeriod cannot be null");
+        this.emitStrategy = requireNonNull(emitStrategy, "emitStrategy cannot be null");
+        this.storeFormat = requireNonNull(storeFormat, "storeFormat cannot be null");
     }
 
     /** Returns the store's name. */

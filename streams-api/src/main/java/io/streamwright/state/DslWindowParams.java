@@ -61,13 +61,13 @@ public class DslWindowParams {
             EmitStrategy emitStrategy,
             boolean isSlidingWindow,
             DslStoreFormat dslStoreFormat) {
-        this.name = requireNonNull(name, "name of a store");
-        this.retentionPeriod = requireNonNull(retentionPeriod, "retentionPeriod");
-        this.windowSize = requireNonNull(windowSize, "windowSize");
+        this.name = requireNonNull(name, "name of a store cannot be null");
+        this.retentionPeriod = requireNonNull(retentionPeriod, "retentionPeriod cannot be null");
+        this.windowSize = requireNonNull(windowSize, "windowSize cannot be null");
         this.retainDuplicates = retainDuplicates;
-        this.emitStrategy = requireNonNull(emitStrategy, "emitStrategy");
+        this.emitStrategy = requireNonNull(emitStrategy, "emitStrategy cannot be null");
         this.slidingWindow = isSlidingWindow;
-        this.dslStoreFormat = requireNonNull(dslStoreFormat, "dslStoreFormat");
+        this.dslStoreFormat = requireNonNull(dslStoreFormat, "dslStoreFormat cannot be null");
     }
 
     /** Returns the store's name. */

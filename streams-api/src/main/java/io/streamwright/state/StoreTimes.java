@@ -29,7 +29,7 @@ final class StoreTimes {
      */
     static long ms(Duration duration, String name) {
         // User code may be compiled without null checking.
-        Objects.requireNonNull(duration, name);
+        Objects.requireNonNull(duration, () -> name + " cannot be null");
         try {
             return duration.toMillis();
         } catch (ArithmeticException e) {

@@ -36,6 +36,12 @@ public record CallSite(String call, String place) {
         });
     }
 
+    /** Returns the end of an error message about two calls that conflict. */
+    public static String ofConflict(Optional<CallSite> first, Optional<CallSite> second) {
+        return first.map(site -> "; first added by " + site).orElse("")
+                + second.map(site -> "; added again by " + site).orElse("");
+    }
+
     private static boolean isLibrary(Class<?> type) {
         Class<?> outermost = type.getNestHost();
         return CLASSES.contains(outermost.getName())

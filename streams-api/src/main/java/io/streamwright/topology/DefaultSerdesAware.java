@@ -17,4 +17,9 @@ public interface DefaultSerdesAware {
      * @param valueSerde the configured default value serde; null if none is configured
      */
     void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde);
+
+    /** Returns whether the wrapped serde was not given, and no store reports that already. */
+    default boolean needsDefault() {
+        return false;
+    }
 }

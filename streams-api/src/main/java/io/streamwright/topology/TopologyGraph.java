@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,9 @@ public final class TopologyGraph {
     private final Map<String, StoreContent> storeContents = new HashMap<>();
     private GeneratedNames generatedNames = GeneratedNames.NONE;
     private final ProcessorWrapper wrapper;
+    private final Map<String, CallSite> storeCallSites = new HashMap<>();
+    private final Map<String, CallSite> topicCallSites = new HashMap<>();
+    private Supplier<Optional<CallSite>> caller = CallSite::here;
 
     /**
      * Creates an empty graph.
@@ -59,7 +63,7 @@ public final class TopologyGraph {
      * @param wrapper applied to every processor supplier, except those of global and read-only stores
      */
     public TopologyGraph(ProcessorWrapper wrapper) {
-        this.wrapper = requireNonNull(wrapper, "processor wrapper");
+        this.wrapper = requireNonNull(wrapper, "processor wrapper cannot be null");
     }
 
     /**
@@ -89,33 +93,54 @@ public final class TopologyGraph {
         }
     }
 
-    private static void checkDisjoint(SourceNode added, SourceNode present, boolean oneFeedsStore) {
+    private void checkDisjoint(SourceNode added, SourceNode present, boolean oneFeedsStore) {
         for (TopicRef topic : added.topics()) {
             if (present.topics().stream().anyMatch(other -> other.name().equals(topic.name()))) {
                 throw new TopologyException("source " + added.name() + " reads topic " + topic.name()
                         + ", which source " + present.name() + " already reads: "
                         + (oneFeedsStore
                                 ? "a topic that fills a store of its own cannot be read a second time"
-                                : "use " + present.name() + " as the parent of both branches"));
+                                : "use " + present.name()
+                                        + " as the parent of both branches, or in the DSL derive one with toTable() or toStream()")
+                        + conflictWith(callSites.get(present.name())));
             }
             checkUnmatched(topic, added, present);
         }
         present.topics().forEach(topic -> checkUnmatched(topic, present, added));
     }
 
-    private static void checkUnmatched(TopicRef topic, SourceNode reader, SourceNode other) {
+    private void checkUnmatched(TopicRef topic, SourceNode reader, SourceNode other) {
         if (other.pattern()
                 .filter(regex -> regex.matcher(topic.name()).matches())
                 .isPresent()) {
             throw new TopologyException("topic " + topic.name() + " of source " + reader.name() + " matches pattern "
                     + other.pattern().get() + " of source " + other.name()
-                    + ": a topic has one source, so narrow the pattern or drop the topic");
+                    + ": a topic has one source, so narrow the pattern or drop the topic"
+                    + conflictWith(callSites.getOrDefault(reader.name(), callSites.get(other.name()))));
         }
     }
 
     private void add(TopologyNode node) {
         nodes.put(node.name(), node);
-        CallSite.here().ifPresent(site -> callSites.put(node.name(), site));
+        noteCaller(callSites, node.name());
+    }
+
+    private void noteCaller(Map<String, CallSite> sites, String name) {
+        caller.get().ifPresent(site -> sites.putIfAbsent(name, site));
+    }
+
+    private String conflictWith(@Nullable CallSite first) {
+        return CallSite.ofConflict(Optional.ofNullable(first), caller.get());
+    }
+
+    /** Attributes additions to an earlier DSL call, rather than to the call of {@code build()}. */
+    public void addFrom(Optional<CallSite> site, Runnable additions) {
+        caller = () -> site;
+        try {
+            additions.run();
+        } finally {
+            caller = CallSite::here;
+        }
     }
 
     /** Overrides the call sites of nodes, by name, for nodes that were added later than the user declared them. */
@@ -158,7 +183,7 @@ public final class TopologyGraph {
      * @throws IllegalArgumentException if the supplier returns the same processor twice
      */
     public void addProcessor(String name, ProcessorSupplier<?, ?, ?, ?> supplier, List<String> parents) {
-        requireNonNull(supplier, "processor supplier");
+        requireNonNull(supplier, "processor supplier cannot be null");
         checkPlace(name, parents);
         ProcessorSupplier<?, ?, ?, ?> wrapped = returned(name, wrapper.wrapProcessorSupplier(name, supplier));
         checkSupplier(name, wrapped);
@@ -170,7 +195,7 @@ public final class TopologyGraph {
      * {@link #addProcessor(String, ProcessorSupplier, List)}.
      */
     public void addFixedKeyProcessor(String name, FixedKeyProcessorSupplier<?, ?, ?> supplier, List<String> parents) {
-        requireNonNull(supplier, "processor supplier");
+        requireNonNull(supplier, "processor supplier cannot be null");
         checkPlace(name, parents);
         FixedKeyProcessorSupplier<?, ?, ?> wrapped =
                 returned(name, wrapper.wrapFixedKeyProcessorSupplier(name, supplier));
@@ -228,9 +253,9 @@ public final class TopologyGraph {
 
     private void checkFree(StoreBuilder<?> builder) {
         if (stores.containsKey(builder.name())) {
-            throw new TopologyException(
-                    "a store with the name " + builder.name()
-                            + " was already added, and the one that is added now is kept by a processor of its own: use another name");
+            throw new TopologyException("a store with the name " + builder.name()
+                    + " was already added, and the one that is added now is kept by a processor of its own: use another name"
+                    + conflictWith(storeCallSites.get(builder.name())));
         }
     }
 
@@ -240,6 +265,7 @@ public final class TopologyGraph {
         add(source);
         add(new ProcessorNode(processor, List.of(source.name()), new ProcessorNode.FreeKey(supplier, false), Set.of()));
         stores.put(builder.name(), builder);
+        noteCaller(storeCallSites, builder.name());
         storesOf.put(processor, new HashSet<>(Set.of(builder.name())));
     }
 
@@ -250,7 +276,7 @@ public final class TopologyGraph {
     }
 
     private String sourceOf(String keeper) {
-        TopologyNode node = requireNonNull(nodes.get(keeper), "processor of a global store");
+        TopologyNode node = requireNonNull(nodes.get(keeper), "processor of a global store cannot be null");
         return node.parents().get(0);
     }
 
@@ -292,7 +318,7 @@ public final class TopologyGraph {
     }
 
     private static void checkSupplier(String name, Supplier<?> supplier) {
-        if (requireNonNull(supplier, "processor supplier").get() == supplier.get()) {
+        if (requireNonNull(supplier, "processor supplier cannot be null").get() == supplier.get()) {
             throw new IllegalArgumentException(
                     "the supplier of processor " + name
                             + " returned the same object twice: it must return a new processor at each call, as every task has its own");
@@ -311,15 +337,18 @@ public final class TopologyGraph {
         if (globalKeepers.containsKey(name)) {
             throw new TopologyException(
                     "store " + name + " was already added as a global store: every processor may read"
-                            + " it as it is; use another name for a store of the tasks");
+                            + " it as it is; use another name for a store of the tasks"
+                            + conflictWith(storeCallSites.get(name)));
         }
         processors.forEach(processor -> checkUser(processor, name));
         stores.put(name, builder);
+        noteCaller(storeCallSites, name);
         processors.forEach(processor -> connect(processor, List.of(name)));
     }
 
     private static String checkStoreName(StoreBuilder<?> builder) {
-        String name = requireNonNull(requireNonNull(builder, "store builder").name(), "store name");
+        String name = requireNonNull(
+                requireNonNull(builder, "store builder cannot be null").name(), "store name cannot be null");
         if (name.isBlank()) {
             throw new TopologyException("a store has an empty name: name the store");
         }
@@ -334,10 +363,11 @@ public final class TopologyGraph {
         }
     }
 
-    private static void checkSameStore(StoreBuilder<?> added, @Nullable StoreBuilder<?> present) {
+    private void checkSameStore(StoreBuilder<?> added, @Nullable StoreBuilder<?> present) {
         if (present != null && !present.equals(added)) {
             throw new TopologyException("a different store with the name " + added.name()
-                    + " was already added: use one builder for both, or another name");
+                    + " was already added: use one builder for both, or another name"
+                    + conflictWith(storeCallSites.get(added.name())));
         }
     }
 
@@ -347,12 +377,12 @@ public final class TopologyGraph {
      * @throws TopologyException if the processor or a store was not added, or if the node is no processor
      */
     public void connect(String processor, Collection<String> storeNames) {
-        requireNonNull(processor, "processor name");
+        requireNonNull(processor, "processor name cannot be null");
         if (storeNames.isEmpty()) {
             throw new TopologyException("processor " + processor + " is connected to no store: name at least one");
         }
         for (String store : storeNames) {
-            if (!stores.containsKey(requireNonNull(store, "store name"))) {
+            if (!stores.containsKey(requireNonNull(store, "store name cannot be null"))) {
                 throw new TopologyException("store " + store + " of processor " + processor
                         + " is unknown: add the store before it is connected");
             }
@@ -363,7 +393,7 @@ public final class TopologyGraph {
     }
 
     private void checkUser(String processor, String store) {
-        TopologyNode user = nodes.get(requireNonNull(processor, "processor name"));
+        TopologyNode user = nodes.get(requireNonNull(processor, "processor name cannot be null"));
         if (user == null) {
             throw new TopologyException("store " + store + " is connected to processor " + processor
                     + ", which is unknown: add the processor first");
@@ -379,8 +409,10 @@ public final class TopologyGraph {
         RepartitionTopic present = repartitionTopics.putIfAbsent(topic.topic().name(), topic);
         if (present != null && !present.equals(topic)) {
             throw new TopologyException("repartition topic " + topic.topic().name()
-                    + " was already added with other settings: use another name for one of them");
+                    + " was already added with other settings: use another name for one of them"
+                    + conflictWith(topicCallSites.get(topic.topic().name())));
         }
+        noteCaller(topicCallSites, topic.topic().name());
     }
 
     /** Requires the topics of these sources to have the same partition count, so that they can be joined by key. */
@@ -459,17 +491,17 @@ public final class TopologyGraph {
     }
 
     private void checkName(String kind, String name) {
-        if (requireNonNull(name, kind + " name").isBlank()) {
+        if (requireNonNull(name, kind + " name cannot be null").isBlank()) {
             throw new TopologyException("a " + kind + " has an empty name: name the " + kind);
         }
         if (nodes.containsKey(name)) {
             throw new TopologyException(kind + " " + name + " has the name of a node that was already added:"
-                    + " names are unique within a topology, use another one");
+                    + " names are unique within a topology, use another one" + conflictWith(callSites.get(name)));
         }
     }
 
     private static void checkTopic(String kind, String node, String topic) {
-        if (requireNonNull(topic, "topic name").isBlank()) {
+        if (requireNonNull(topic, "topic name cannot be null").isBlank()) {
             throw new TopologyException(kind + " " + node + " has a topic with an empty name: name the topic");
         }
     }

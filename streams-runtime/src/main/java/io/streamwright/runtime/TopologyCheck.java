@@ -1,18 +1,28 @@
 package io.streamwright.runtime;
 
+import com.google.common.collect.Iterables;
+import com.google.common.graph.EndpointPair;
+import com.google.common.graph.GraphBuilder;
+import com.google.common.graph.MutableGraph;
+import com.google.common.graph.Traverser;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.errors.TopologyException;
+import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,17 +54,33 @@ final class TopologyCheck {
         for (SubTopology part : parts) {
             for (TopologyNode node : part.nodes()) {
                 if (node instanceof SourceNode source) {
-                    look(part.label(source.name()), "key", source.keyDeserializer(), keySerde, missing);
-                    look(part.label(source.name()), "value", source.valueDeserializer(), valueSerde, missing);
+                    noteIfMissing(
+                            "node " + part.label(source.name()), "key", source.keyDeserializer(), keySerde, missing);
+                    noteIfMissing(
+                            "node " + part.label(source.name()),
+                            "value",
+                            source.valueDeserializer(),
+                            valueSerde,
+                            missing);
                 } else if (node instanceof SinkNode sink) {
-                    look(part.label(sink.name()), "key", sink.keySerializer(), keySerde, missing);
-                    look(part.label(sink.name()), "value", sink.valueSerializer(), valueSerde, missing);
+                    noteIfMissing("node " + part.label(sink.name()), "key", sink.keySerializer(), keySerde, missing);
+                    noteIfMissing(
+                            "node " + part.label(sink.name()), "value", sink.valueSerializer(), valueSerde, missing);
+                }
+            }
+            for (String store : new TreeSet<>(part.stores())) {
+                StoreNode node = Objects.requireNonNull(program.stores().get(store));
+                if (node.builder() instanceof SpecifiedStoreBuilder<?> builder) {
+                    String label = "store " + store + " of " + firstUser(part, node);
+                    noteIfMissing(label, "key", builder.spec().keySerde(), keySerde, missing);
+                    noteIfMissing(label, "value", builder.spec().valueSerde(), valueSerde, missing);
                 }
             }
         }
         if (!missing.isEmpty()) {
             throw new TopologyException("serdes are missing: " + String.join("; ", missing)
-                    + ". Name them where the topology reads, writes or groups (Consumed.with, Produced.with, Grouped.with), or set"
+                    + ". Name them where the topology reads, writes, groups or stores (Consumed.with,"
+                    + " Produced.with, Grouped.with, Materialized.with, StreamJoined.with), or set"
                     + " default.key.serde and default.value.serde");
         }
     }
@@ -70,35 +96,63 @@ final class TopologyCheck {
         }
     }
 
-    /** Returns a warning for each topic that is both written and read, since its records may loop forever. */
+    /** Returns a warning for each sink whose output can reach it again. */
     static List<String> loops(Blueprint program) {
-        Map<TopicRef, String> readers = new HashMap<>();
-        program.subTopologies()
-                .forEach(part -> part.nodes().forEach(node -> {
-                    if (node instanceof SourceNode source) {
-                        source.topics().forEach(topic -> readers.put(topic, part.label(source.name())));
-                    }
-                }));
-        List<String> loops = new ArrayList<>();
-        program.subTopologies()
-                .forEach(part -> part.nodes().forEach(node -> {
-                    if (node instanceof SinkNode sink
-                            && sink.target() instanceof SinkNode.FixedTopic fixed
-                            && !fixed.topic().internal()
-                            && readers.containsKey(fixed.topic())) {
-                        loops.add(
-                                "topic " + fixed.topic().name() + " is written by " + part.label(sink.name())
-                                        + " and read by " + readers.get(fixed.topic())
-                                        + ": unless something on the way drops records, each goes round for ever; write to another topic");
-                    }
-                }));
-        return loops;
+        MutableGraph<String> flow = GraphBuilder.directed().build();
+        Map<SourceNode, String> sources = new LinkedHashMap<>();
+        Map<SinkNode, String> sinks = new LinkedHashMap<>();
+        for (SubTopology part : program.subTopologies()) {
+            for (TopologyNode node : part.nodes()) {
+                node.parents().forEach(parent -> flow.putEdge(parent, node.name()));
+                if (node instanceof SourceNode source) {
+                    sources.put(source, part.label(node.name()));
+                } else if (node instanceof SinkNode sink) {
+                    sinks.put(sink, part.label(node.name()));
+                }
+            }
+        }
+
+        Map<EndpointPair<String>, String> candidates = new LinkedHashMap<>();
+        sinks.forEach((sink, writer) -> sources.forEach((source, reader) -> {
+            if (sink.target() instanceof SinkNode.FixedTopic fixed && reads(source, fixed.topic())) {
+                flow.putEdge(sink.name(), source.name());
+                if (!fixed.topic().internal()) {
+                    candidates.put(
+                            EndpointPair.ordered(source.name(), sink.name()),
+                            "topic " + fixed.topic().name() + " is written by " + writer + " and read by " + reader
+                                    + ": records loop forever unless an operator in between drops them");
+                }
+            }
+        }));
+        candidates
+                .keySet()
+                .removeIf(path ->
+                        !Iterables.contains(Traverser.forGraph(flow).breadthFirst(path.source()), path.target()));
+        return List.copyOf(candidates.values());
     }
 
-    private static void look(
+    private static boolean reads(SourceNode source, TopicRef topic) {
+        return source.topics().contains(topic)
+                || (!topic.internal()
+                        && source.pattern()
+                                .filter(pattern -> pattern.matcher(topic.name()).matches())
+                                .isPresent());
+    }
+
+    private static String firstUser(SubTopology part, StoreNode store) {
+        return part.nodes().stream()
+                .map(TopologyNode::name)
+                .filter(store.processors()::contains)
+                .map(part::label)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void noteIfMissing(
             String node, String part, @Nullable Object given, @Nullable Serde<?> byDefault, List<String> missing) {
-        if (given == null && byDefault == null) {
-            missing.add("node " + node + " has no " + part + " serde");
+        if ((given == null || (given instanceof DefaultSerdesAware wrapper && wrapper.needsDefault()))
+                && byDefault == null) {
+            missing.add(node + " has no " + part + " serde");
         }
     }
 }

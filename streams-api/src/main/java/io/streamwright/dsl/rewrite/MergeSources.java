@@ -4,13 +4,16 @@ import io.streamwright.dsl.plan.Plan;
 import io.streamwright.dsl.plan.PlanNode;
 import io.streamwright.dsl.plan.StreamSource;
 import io.streamwright.errors.TopologyException;
+import io.streamwright.topology.CallSite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Makes streams that read the same topics share one source. Used for one rewrite, on one thread. */
@@ -19,11 +22,15 @@ final class MergeSources {
     private final Map<List<Object>, StreamSource> byPattern = new HashMap<>();
     private final Map<Integer, Integer> replacements = new HashMap<>();
 
-    private MergeSources() {}
+    private final Function<PlanNode, Optional<CallSite>> callSites;
+
+    private MergeSources(Function<PlanNode, Optional<CallSite>> callSites) {
+        this.callSites = callSites;
+    }
 
     /** Returns the plan with one source for each set of topics. */
-    static Plan in(Plan plan) {
-        return new MergeSources().merge(plan);
+    static Plan in(Plan plan, Function<PlanNode, Optional<CallSite>> callSites) {
+        return new MergeSources(callSites).merge(plan);
     }
 
     private Plan merge(Plan plan) {
@@ -73,22 +80,24 @@ final class MergeSources {
         return first;
     }
 
-    private static void checkSameTopics(String topic, StreamSource first, StreamSource second) {
+    private void checkSameTopics(String topic, StreamSource first, StreamSource second) {
         Set<String> topics = new HashSet<>(first.topics());
         if (!topics.equals(new HashSet<>(second.topics()))) {
             throw new TopologyException("topic " + topic + " is read by source " + first.name() + " of "
                     + first.topics() + " and by source " + second.name() + " of " + second.topics()
-                    + ": sources that share a topic must name the same topics");
+                    + ": sources that share a topic must name the same topics"
+                    + CallSite.ofConflict(callSites.apply(first), callSites.apply(second)));
         }
     }
 
-    private static void checkSameReset(StreamSource first, StreamSource second) {
+    private void checkSameReset(StreamSource first, StreamSource second) {
         if (!Objects.equals(
                 first.consumption().offsetReset(), second.consumption().offsetReset())) {
             throw new TopologyException("sources " + first.name() + " and " + second.name()
                     + " read the same topics with different offset resets, "
                     + first.consumption().offsetReset() + " and "
-                    + second.consumption().offsetReset() + ": use the same for both");
+                    + second.consumption().offsetReset() + ": use the same for both"
+                    + CallSite.ofConflict(callSites.apply(first), callSites.apply(second)));
         }
     }
 }

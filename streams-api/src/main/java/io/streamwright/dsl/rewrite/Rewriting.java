@@ -1,7 +1,11 @@
 package io.streamwright.dsl.rewrite;
 
 import io.streamwright.dsl.plan.Plan;
+import io.streamwright.dsl.plan.PlanNode;
+import io.streamwright.topology.CallSite;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Applies the rewrite rules to a plan in a fixed order. */
 public final class Rewriting {
@@ -14,7 +18,13 @@ public final class Rewriting {
      * @throws io.streamwright.errors.TopologyException if sources conflict
      */
     public static Plan rewrite(Plan plan, Set<Optimization> optimizations) {
-        Plan result = MergeSources.in(plan);
+        return rewrite(plan, optimizations, node -> Optional.empty());
+    }
+
+    /** Rewrites a plan, and names the call sites of conflicting nodes in errors. */
+    public static Plan rewrite(
+            Plan plan, Set<Optimization> optimizations, Function<PlanNode, Optional<CallSite>> callSites) {
+        Plan result = MergeSources.in(plan, callSites);
         if (optimizations.contains(Optimization.REUSE_SOURCE_TOPICS)) {
             result = ReuseSourceTopics.in(result);
         }

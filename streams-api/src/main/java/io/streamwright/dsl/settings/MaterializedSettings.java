@@ -1,6 +1,7 @@
 package io.streamwright.dsl.settings;
 
 import io.streamwright.DslStoreFormat;
+import io.streamwright.errors.TopologyException;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.state.BuiltInHeadersStore;
@@ -73,12 +74,12 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
                 Optional.empty());
     }
 
-    /**
-     * Rejects a time to live on a global table, which has no stream time to expire rows by.
-     *
-     * @throws IllegalArgumentException if a time to live is set
-     */
-    public void refuseTimeToLiveOfAll(String topic) {
+    /** Rejects versions and a time to live, which a global table does not support. */
+    public void checkGlobal(String topic) {
+        if (storeSupplier instanceof VersionedBytesStoreSupplier) {
+            throw new TopologyException("the global table of topic " + topic + " cannot be versioned: give store "
+                    + givenName() + " a key-value supplier, or use StreamsBuilder.table");
+        }
         if (timeToLive != null) {
             throw new IllegalArgumentException("the global table of topic " + topic
                     + " cannot have a time to live (" + timeToLive

@@ -56,7 +56,7 @@ public interface ProcessorWrapper extends Configurable {
                     VOut extends @Nullable Object>
             WrappedProcessorSupplier<KIn, VIn, KOut, VOut> asWrapped(
                     ProcessorSupplier<KIn, VIn, KOut, VOut> processorSupplier) {
-        requireNonNull(processorSupplier, "processor supplier");
+        requireNonNull(processorSupplier, "processor supplier cannot be null");
         return new WrappedProcessorSupplier<>() {
             @Override
             public Processor<KIn, VIn, KOut, VOut> get() {
@@ -74,7 +74,7 @@ public interface ProcessorWrapper extends Configurable {
     static <KIn extends @Nullable Object, VIn extends @Nullable Object, VOut extends @Nullable Object>
             WrappedFixedKeyProcessorSupplier<KIn, VIn, VOut> asWrappedFixedKey(
                     FixedKeyProcessorSupplier<KIn, VIn, VOut> processorSupplier) {
-        requireNonNull(processorSupplier, "processor supplier");
+        requireNonNull(processorSupplier, "processor supplier cannot be null");
         return new WrappedFixedKeyProcessorSupplier<>() {
             @Override
             public FixedKeyProcessor<KIn, VIn, VOut> get() {

@@ -38,6 +38,11 @@ public final class ResponseSerializer<V> implements Serializer<SubscriptionRespo
     }
 
     @Override
+    public boolean needsDefault() {
+        return values == null;
+    }
+
+    @Override
     public byte[] serialize(String topic, SubscriptionResponse<V> answer) {
         throw new UnsupportedOperationException("answers to subscriptions are serialized with headers only");
     }

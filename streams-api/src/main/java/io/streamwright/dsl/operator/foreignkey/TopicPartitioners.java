@@ -41,6 +41,7 @@ public final class TopicPartitioners {
             implements StreamPartitioner<K, V> {
 
         @Override
+        @Deprecated
         @SuppressWarnings("NullAway") // the partitioner's value type is Void
         public Optional<Set<Integer>> partitions(String topic, K key, V value, int numPartitions) {
             return single(topic, key, given.partitions(topic, key, null, numPartitions));

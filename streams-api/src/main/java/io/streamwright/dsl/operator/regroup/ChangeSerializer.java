@@ -47,6 +47,11 @@ public final class ChangeSerializer<V> implements Serializer<Change<V>>, Default
     }
 
     @Override
+    public boolean needsDefault() {
+        return values == null;
+    }
+
+    @Override
     public byte[] serialize(String topic, Change<V> change) {
         throw new UnsupportedOperationException("updates of groups are serialized with headers only");
     }
