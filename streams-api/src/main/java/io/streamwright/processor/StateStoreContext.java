@@ -6,6 +6,7 @@ import java.io.File;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.serialization.Serde;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a store access to its task's metadata and lets it register for restoration.
@@ -40,7 +41,7 @@ public interface StateStoreContext {
     /** Returns the application's metrics, to which a store may add its own. */
     StreamsMetrics metrics();
 
-    /** Returns the task's state directory. */
+    /** Returns a directory for the store's files. Its content may be deleted before a restore. */
     File stateDir();
 
     /**
@@ -59,6 +60,16 @@ public interface StateStoreContext {
      * @param commitCallback called whenever the task's transaction was committed
      */
     void register(StateStore store, StateRestoreCallback restoreCallback, CommitCallback commitCallback);
+
+    /**
+     * Writes a change of a custom store to its changelog, in the task's transaction. Only the last change of a key in a
+     * transaction is kept. Does nothing if logging is disabled, or when called from the restore callback.
+     *
+     * @param value null to delete the key
+     */
+    default void logChange(byte[] key, byte @Nullable [] value) {
+        throw new UnsupportedOperationException("only a store of a custom StoreBuilder logs its own changes");
+    }
 
     /** Returns the application's configuration, including custom properties. */
     Map<String, Object> appConfigs();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The specification from which the engine builds a session store.
  *
- * @param supplier determines retention and location; must be {@linkplain #builtIn() built-in}
+ * @param supplier determines retention and location
  * @param keySerde null for the configured default
  * @param valueSerde null for the configured default
  * @param format plain or with headers

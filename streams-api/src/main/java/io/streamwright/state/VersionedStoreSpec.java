@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The specification from which the engine builds a versioned store.
  *
- * @param supplier determines history retention and location; must be {@linkplain #builtIn() built-in}
+ * @param supplier determines history retention and location
  * @param keySerde null for the configured default
  * @param valueSerde null for the configured default
  * @param logConfig the changelog topic's configuration; empty if logging is disabled

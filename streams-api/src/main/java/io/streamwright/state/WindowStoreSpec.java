@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The specification from which the engine builds a window store.
  *
- * @param supplier determines retention and location; must be {@linkplain #builtIn() built-in}
+ * @param supplier determines retention and location
  * @param keySerde null for the configured default
  * @param valueSerde the serde of the value without timestamp and headers; null for the configured default
  * @param logConfig the changelog topic's configuration; empty if logging is disabled

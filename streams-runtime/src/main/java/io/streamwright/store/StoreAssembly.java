@@ -1,46 +1,57 @@
 package io.streamwright.store;
 
+import io.streamwright.DslStoreFormat;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.BufferStoreSpec;
 import io.streamwright.state.BuiltInLruStore;
-import io.streamwright.state.BuiltInSessionStore;
 import io.streamwright.state.BuiltInVersionedStore;
-import io.streamwright.state.BuiltInWindowStore;
 import io.streamwright.state.KeyValueStoreSpec;
 import io.streamwright.state.RecordBufferSpec;
 import io.streamwright.state.SessionStoreSpec;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.StoreSpec;
-import io.streamwright.state.StoreSupplier;
+import io.streamwright.state.Stores;
 import io.streamwright.state.VersionedStoreSpec;
 import io.streamwright.state.WindowStoreSpec;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.CommittedStore;
+import io.streamwright.store.committed.CustomDirectory;
 import io.streamwright.store.committed.InMemoryStorage;
 import io.streamwright.store.committed.PersistentStorageProvider;
+import io.streamwright.store.committed.PositionStorage;
 import io.streamwright.store.committed.RowTime;
 import io.streamwright.store.committed.StoreLayout;
+import io.streamwright.store.committed.SuppliedEntries;
+import io.streamwright.store.committed.SuppliedKeyValues;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.memory.StateMemory;
 import io.streamwright.store.memory.TieredStorage;
 import io.streamwright.store.records.RecordKeys;
 import io.streamwright.store.records.WaitingRecords;
+import io.streamwright.store.versioned.SuppliedVersions;
 import io.streamwright.store.versioned.VersionedKeys;
 import io.streamwright.store.versioned.VersionedStore;
+import io.streamwright.store.view.SharedBytes;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.store.view.ViewedStore;
+import io.streamwright.store.window.SuppliedWindows;
 import io.streamwright.store.window.WindowsSpec;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +80,7 @@ final class StoreAssembly {
      *
      * @param storages receives each storage as soon as it is open, so that the caller can close it after a failure
      * @param stores receives the stores by name
+     * @param customs receives the stores of user-defined builders by name
      * @param view receives the stores, for queries from other threads
      */
     static void assemble(
@@ -76,44 +88,105 @@ final class StoreAssembly {
             Owner owner,
             List<CommittedStorage> storages,
             Map<String, OpenStore> stores,
+            Map<String, CustomStore> customs,
             TaskView view) {
         StoreAssembly assembly = new StoreAssembly(options, owner, storages, view);
         for (TaskStore definition : options.stores()) {
-            if (stores.put(definition.name(), assembly.open(definition)) != null) {
+            if (stores.containsKey(definition.name())) {
                 throw new ConfigException(
                         "task " + options.taskId() + " has two stores named " + definition.name() + ": rename one");
+            }
+            if (definition.builder() instanceof SpecifiedStoreBuilder<?> builder) {
+                OpenStore store = assembly.open(definition, builder.spec());
+                stores.put(store.name(), store);
+                assembly.publish(store, store.typed().likewise());
+            } else {
+                assembly.openCustom(definition, stores, customs);
             }
         }
     }
 
-    private OpenStore open(TaskStore definition) {
-        return spec(definition).match(new StoreSpec.Cases<>() {
+    private void publish(OpenStore store, Function<StoreBytes, StateStore> forQueries) {
+        view.add(new ViewedStore(
+                store.name(), store.definition().changelog(), store.storage().store(store.name()), forQueries));
+    }
+
+    private void openCustom(TaskStore definition, Map<String, OpenStore> stores, Map<String, CustomStore> customs) {
+        String name = definition.name();
+        var custom = new CustomStore(definition, options.context(), directory(definition), new CustomStore.Backing() {
+            @Override
+            public void adopt(TypedStore<?, ?> wrapped) {
+                OpenStore store = stores.computeIfAbsent(name, any -> open(definition, wrapped.spec()));
+                wrapped.standAlone(null);
+                wrapped.open(
+                        new SharedBytes(name, store.bytes(), owner, view),
+                        serdeTopic(definition, options.context()),
+                        options.context());
+            }
+
+            @Override
+            public void logChange(Bytes key, byte @Nullable [] value) {
+                Objects.requireNonNull(stores.get(name)).bytes().put(key, value);
+            }
+        });
+        customs.put(name, custom);
+        custom.open(false);
+        publish(stores.computeIfAbsent(name, any -> changeBuffer(definition)), snapshot -> custom.instance());
+    }
+
+    /** Returns a store that passes its writes to the changelog and then forgets them. */
+    private OpenStore changeBuffer(TaskStore definition) {
+        CommittedStorage storage = opened(new PositionStorage());
+        KeyValueStoreSpec<Bytes, byte[]> spec = KeyValueStoreSpec.of(
+                Stores.inMemoryKeyValueStore(definition.name()),
+                Serdes.Bytes(),
+                Serdes.ByteArray(),
+                DslStoreFormat.PLAIN);
+        return open(definition, StoreKeys.PLAIN, storage, bytes(spec.name(), storage), TypedKeyValueStore.of(spec));
+    }
+
+    private CustomDirectory directory(TaskStore definition) {
+        return CustomDirectory.of(options.directory(), definition.name());
+    }
+
+    private OpenStore open(TaskStore definition, StoreSpec<?> specification) {
+        CustomDirectory directory = directory(definition);
+        StateStoreContext context = options.context();
+        return specification.match(new StoreSpec.Cases<>() {
             @Override
             public <K, V> OpenStore keyValue(KeyValueStoreSpec<K, V> spec) {
                 CommittedStorage storage = spec.custom().isPresent()
-                        ? tiered(SuppliedStorage.open(spec.custom().get(), layout(definition), options.context()))
-                        : storage(spec.location().orElseThrow());
+                        ? tiered(new SuppliedStorage(
+                                empty -> SuppliedKeyValues.open(spec.supplier(), context, empty),
+                                definition.changelog()))
+                        : builtInStorage(definition, spec);
                 return open(
                         definition,
                         StoreKeys.PLAIN,
                         storage,
-                        rows(spec, layout(definition).valueLayout(), storage),
+                        rows(spec, ValueLayout.of(spec), storage),
                         TypedKeyValueStore.of(spec));
             }
 
             @Override
             public <K, V> OpenStore window(WindowStoreSpec<K, V> spec) {
-                CommittedStorage storage = storage(builtIn(spec).location());
+                CommittedStorage storage = storage(
+                        definition,
+                        spec,
+                        empty -> SuppliedWindows.of(spec, directory.open(spec.supplier(), context, empty), empty));
                 TransactionalStore bytes = bytes(spec.name(), storage);
-                WindowKeys keys = WindowKeys.in(bytes, WindowsSpec.of(builtIn(spec)));
+                WindowKeys keys = WindowKeys.in(bytes, WindowsSpec.of(spec));
                 return open(definition, keys, storage, bytes, TypedWindowStore.of(spec));
             }
 
             @Override
             public <K, V> OpenStore session(SessionStoreSpec<K, V> spec) {
-                CommittedStorage storage = storage(builtIn(spec).location());
+                CommittedStorage storage = storage(
+                        definition,
+                        spec,
+                        empty -> SuppliedWindows.of(spec, directory.open(spec.supplier(), context, empty), empty));
                 TransactionalStore bytes = bytes(spec.name(), storage);
-                WindowKeys keys = WindowKeys.in(bytes, WindowsSpec.of(builtIn(spec)));
+                WindowKeys keys = WindowKeys.in(bytes, WindowsSpec.of(spec));
                 return open(definition, keys, storage, bytes, TypedSessionStore.of(spec));
             }
 
@@ -127,36 +200,24 @@ final class StoreAssembly {
 
             @Override
             public <K, V> OpenStore versioned(VersionedStoreSpec<K, V> spec) {
-                BuiltInVersionedStore supplier =
-                        spec.builtIn().orElseThrow(() -> foreign(spec, spec.supplier(), "versioned stores"));
-                CommittedStorage storage = storage(supplier.location());
+                BuiltInVersionedStore supplier = VersionedStore.settings(spec);
+                CommittedStorage storage = storage(
+                        definition,
+                        spec,
+                        empty -> new SuppliedVersions(
+                                directory.open(spec.supplier(), context, true), supplier.historyRetentionMs()));
                 TransactionalStore bytes = bytes(spec.name(), storage);
                 return open(definition, VersionedKeys.in(bytes, supplier), storage, bytes, new VersionedStore<>(spec));
             }
 
             @Override
             public <K, V> OpenStore recordBuffer(RecordBufferSpec<K, V> spec) {
-                CommittedStorage storage = storage(StoreLocation.PERSISTENT);
+                CommittedStorage storage = persistent();
                 TransactionalStore bytes = bytes(spec.name(), storage);
                 RecordKeys keys = RecordKeys.in(bytes, spec.name());
                 return open(definition, keys, storage, bytes, new WaitingRecords<>(spec));
             }
         });
-    }
-
-    private BuiltInWindowStore builtIn(WindowStoreSpec<?, ?> spec) {
-        return spec.builtIn().orElseThrow(() -> foreign(spec, spec.supplier(), "window stores"));
-    }
-
-    private BuiltInSessionStore builtIn(SessionStoreSpec<?, ?> spec) {
-        return spec.builtIn().orElseThrow(() -> foreign(spec, spec.supplier(), "session stores"));
-    }
-
-    private ConfigException foreign(StoreSpec<?> spec, StoreSupplier<?> supplier, String kind) {
-        return new ConfigException("store " + spec.name() + " of task " + options.taskId() + " is made by "
-                + supplier.getClass().getName()
-                + ", which would keep what an aborted transaction wrote. Take a supplier of "
-                + kind + " from Stores");
     }
 
     private TransactionalStore bytes(String name, CommittedStorage storage) {
@@ -196,10 +257,15 @@ final class StoreAssembly {
             TransactionalStore bytes,
             TypedStore<?, ?> store) {
         store.open(bytes, serdeTopic(definition, options.context()), options.context());
-        view.add(new ViewedStore(
-                definition.name(), definition.changelog(), storage.store(definition.name()), store.likewise()));
+
         return new OpenStore(
-                definition, layout(definition), keys, storage, bytes, store, new Checkpointer(definition, storage));
+                definition,
+                layout(definition, store.spec()),
+                keys,
+                storage,
+                bytes,
+                store,
+                new Checkpointer(definition, storage));
     }
 
     /**
@@ -213,57 +279,53 @@ final class StoreAssembly {
         return other;
     }
 
-    private StoreSpec<?> spec(TaskStore definition) {
-        if (definition.builder() instanceof SpecifiedStoreBuilder<?> specified) {
-            return specified.spec();
-        }
-        throw new ConfigException("store " + definition.name() + " of task " + options.taskId() + " is built by "
-                + definition.builder().getClass().getName() + ", which makes a store of its own: it would keep what an "
-                + "aborted transaction wrote. Build it with Stores.keyValueStoreBuilder(...), which also takes a supplier "
-                + "of your own for the bytes inside");
-    }
-
-    private StoreLayout layout(TaskStore definition) {
+    private static StoreLayout layout(TaskStore definition, StoreSpec<?> spec) {
         return new StoreLayout(
-                definition.name(),
-                ValueLayout.of(spec(definition)),
-                definition.changelog(),
-                definition.writesChangelog());
+                definition.name(), ValueLayout.of(spec), definition.changelog(), definition.writesChangelog());
     }
 
-    private CommittedStorage storage(StoreLocation location) {
-        return switch (location) {
-            case PERSISTENT -> persistent();
-            case IN_MEMORY -> inMemory();
-        };
+    private CommittedStorage storage(TaskStore definition, StoreSpec<?> spec, SuppliedEntries.Opener supplied) {
+        return spec.location().isPresent()
+                ? builtInStorage(definition, spec)
+                : opened(new SuppliedStorage(supplied, definition.changelog()));
+    }
+
+    private CommittedStorage builtInStorage(TaskStore definition, StoreSpec<?> spec) {
+        if (spec.location().orElseThrow() == StoreLocation.IN_MEMORY) {
+            return inMemory();
+        }
+        // A wrapped store is discovered only when its wrapper is initialized, too late for the task's database.
+        return definition.builder() instanceof SpecifiedStoreBuilder
+                ? persistent()
+                : database(directory(definition).wrapped(), List.of(layout(definition, spec)));
     }
 
     private CommittedStorage persistent() {
-        CommittedStorage storage = persistent;
-        if (storage == null) {
+        if (persistent == null) {
             List<StoreLayout> layouts = new ArrayList<>();
             for (TaskStore store : options.stores()) {
-                if (spec(store)
-                        .location()
-                        .filter(StoreLocation.PERSISTENT::equals)
-                        .isPresent()) {
-                    layouts.add(layout(store));
-                    if (spec(store) instanceof KeyValueStoreSpec<?, ?> rows && rows.rowsByTime()) {
+                if (store.builder() instanceof SpecifiedStoreBuilder<?> builder
+                        && builder.spec().location().equals(Optional.of(StoreLocation.PERSISTENT))) {
+                    layouts.add(layout(store, builder.spec()));
+                    if (builder.spec() instanceof KeyValueStoreSpec<?, ?> rows && rows.rowsByTime()) {
                         layouts.add(new StoreLayout(
                                 RowTime.indexOf(store.name()), ValueLayout.PLAIN, Optional.empty(), false));
                     }
                 }
             }
-            storage = tiered(PersistentStorageProvider.installed()
-                    .open(
-                            options.taskId(),
-                            options.directory(),
-                            layouts,
-                            options.flushLimits(),
-                            options.context().appConfigs()));
-            persistent = storage;
+            persistent = database(options.directory(), layouts);
         }
-        return storage;
+        return persistent;
+    }
+
+    private CommittedStorage database(Path directory, List<StoreLayout> layouts) {
+        return tiered(PersistentStorageProvider.installed()
+                .open(
+                        options.taskId(),
+                        directory,
+                        layouts,
+                        options.flushLimits(),
+                        options.context().appConfigs()));
     }
 
     private CommittedStorage inMemory() {

@@ -12,6 +12,7 @@ import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.view.Catchup;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.TaskView;
 import java.util.ArrayList;
@@ -51,6 +52,7 @@ public final class TaskStores implements AutoCloseable {
     private final TaskStoresOptions options;
     private final Owner owner;
     private final Map<String, OpenStore> stores = new LinkedHashMap<>();
+    private final Map<String, CustomStore> customs = new LinkedHashMap<>();
     private final List<CommittedStorage> storages = new ArrayList<>();
     private final List<SuppressionBuffer<?, ?>> buffers = new ArrayList<>();
     private final Map<String, RestoreThrough> restoredThrough = new HashMap<>();
@@ -86,7 +88,7 @@ public final class TaskStores implements AutoCloseable {
     private static TaskStores open(TaskStoresOptions options, Owner owner) {
         TaskStores opened = new TaskStores(options, owner);
         try {
-            StoreAssembly.assemble(options, opened.owner, opened.storages, opened.stores, opened.view);
+            StoreAssembly.assemble(options, opened.owner, opened.storages, opened.stores, opened.customs, opened.view);
             opened.stores.values().forEach(store -> {
                 if (store.typed() instanceof SuppressionBuffer<?, ?> buffer) {
                     opened.buffers.add(buffer);
@@ -113,13 +115,14 @@ public final class TaskStores implements AutoCloseable {
      * @throws InvalidStateStoreException if the task has none of that name
      */
     public StateStore store(String name) {
-        return named(name).typed();
+        CustomStore custom = customs.get(name);
+        return custom == null ? named(name).typed() : custom.use();
     }
 
     /** Returns the stores that processors use, by name. */
     public Map<String, StateStore> all() {
         Map<String, StateStore> all = new LinkedHashMap<>();
-        stores.forEach((name, store) -> all.put(name, store.typed()));
+        stores.keySet().forEach(name -> all.put(name, store(name)));
         return all;
     }
 
@@ -131,6 +134,11 @@ public final class TaskStores implements AutoCloseable {
      * @throws InvalidStateStoreException if there is no store of that name
      */
     public StateStore readOnly(String name, StateStoreContext reader) {
+        CustomStore custom = customs.get(name);
+        if (custom != null) {
+            return custom.instance();
+        }
+
         OpenStore store = named(name);
         StoreBytes committed = view.follow(Objects.requireNonNull(view.stores().get(name), "store " + name));
         return StoreAssembly.likewise(store, committed, reader);
@@ -194,6 +202,10 @@ public final class TaskStores implements AutoCloseable {
             restoreThrough(restored, through, records, nextOffset);
             return;
         }
+        CustomStore custom = customs.get(store);
+        if (custom != null) {
+            custom.restore(records);
+        }
         restored.bytes().beforeWrite();
         List<StoreUpdate> updates = restored.restoring(records, nextOffset);
         view.write(() -> restored.storage().write(updates));
@@ -233,10 +245,37 @@ public final class TaskStores implements AutoCloseable {
     /** Clears a store for a full restore, when its position is unknown or no longer in the changelog. */
     public void reset(String store) {
         owner.check();
-        OpenStore emptied = named(store);
+        clear(named(store));
+        CustomStore custom = customs.get(store);
+        if (custom != null) {
+            custom.open(true);
+        }
+    }
+
+    private void clear(OpenStore emptied) {
         emptied.bytes().beforeWrite();
         view.write(() -> emptied.bytes().parts().forEach(emptied.storage()::reset));
         emptied.bytes().afterRestore();
+    }
+
+    /** Returns whether a custom store may hold writes that {@link #rollback} cannot undo. */
+    public boolean needsRebuild() {
+        return !customs.isEmpty() && customs.values().stream().anyMatch(CustomStore::needsRebuild);
+    }
+
+    /** Recreates those stores. The processors must be closed, and a restore must follow. */
+    public void rebuild() {
+        rollback();
+        customs.forEach((name, custom) -> {
+            if (custom.needsRebuild()) {
+                view.restoring(name, new Catchup(0, position(name)));
+                if (!custom.wrapsBuiltIn()) {
+                    clear(named(name));
+                }
+                custom.rebuild();
+            }
+        });
+        rollback(); // stores may have written while closing or opening
     }
 
     /** Returns a store's checkpoint; empty for a new store. */
@@ -394,6 +433,7 @@ public final class TaskStores implements AutoCloseable {
         stores.values().forEach(store -> store.bytes().iterators().lookBetweenTransactions(options.taskId()));
         sealed = false;
         stores.values().forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));
+        customs.forEach((name, custom) -> custom.committed(position(name)));
     }
 
     /** Discards the writes of the open and committing transactions, at a cost independent of the state size. */
@@ -416,9 +456,11 @@ public final class TaskStores implements AutoCloseable {
         }
         closed = true;
         view.close().forEach(this::warnOfQueries);
-        stores.values().forEach(store -> store.bytes().close(options.taskId()));
-        LastSteps.take(
-                storages.stream().<Runnable>map(storage -> storage::close).toList());
+        List<Runnable> steps = new ArrayList<>();
+        customs.values().forEach(custom -> steps.add(custom::close));
+        stores.values().forEach(store -> steps.add(() -> store.bytes().close(options.taskId())));
+        storages.forEach(storage -> steps.add(storage::close));
+        LastSteps.take(steps);
     }
 
     private void warnOfQueries(String store, List<String> places) {

@@ -164,7 +164,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
 
     @Override
     public boolean persistent() {
-        return SuppliedStorage.isPersistent(spec);
+        return SuppliedStorage.isPersistent(spec, spec.supplier());
     }
 
     /** Deserializes entries. Confined to the store's thread. */

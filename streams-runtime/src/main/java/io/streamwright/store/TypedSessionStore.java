@@ -6,14 +6,14 @@ import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.state.AggregationWithHeaders;
-import io.streamwright.state.BuiltInSessionStore;
 import io.streamwright.state.KeepsHeaders;
 import io.streamwright.state.KeyValueIterator;
+import io.streamwright.state.SessionBytesStoreSupplier;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.SessionStoreSpec;
 import io.streamwright.state.SessionStoreWithHeaders;
-import io.streamwright.state.StoreLocation;
 import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.window.SessionKey;
 import io.streamwright.store.window.WindowHeader;
@@ -35,19 +35,13 @@ import org.jspecify.annotations.Nullable;
 abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements SessionStore<K, S> {
     private final SessionStoreSpec<K, V> spec;
     private final ValueShape<V, S> shape;
-    private final BuiltInSessionStore supplier;
+    private final SessionBytesStoreSupplier supplier;
 
     TypedSessionStore(SessionStoreSpec<K, V> spec, ValueShape<V, S> shape) {
-        super(spec, WindowsSpec.of(builtIn(spec)));
+        super(spec, WindowsSpec.of(spec));
         this.spec = spec;
         this.shape = shape;
-        this.supplier = builtIn(spec);
-    }
-
-    private static BuiltInSessionStore builtIn(SessionStoreSpec<?, ?> spec) {
-        return spec.builtIn()
-                .orElseThrow(() -> new IllegalArgumentException("store " + spec.name() + " is made by "
-                        + spec.supplier().getClass().getName() + ": take a supplier of session stores from Stores"));
+        this.supplier = spec.supplier();
     }
 
     static <K, V> TypedSessionStore<K, V, ?> of(SessionStoreSpec<K, V> spec) {
@@ -205,7 +199,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
 
     @Override
     public boolean persistent() {
-        return supplier.location() == StoreLocation.PERSISTENT;
+        return SuppliedStorage.isPersistent(spec, spec.supplier());
     }
 
     /** A plain store, or a view of a store with headers that omits them. */

@@ -1,6 +1,7 @@
 package io.streamwright.store;
 
 import io.streamwright.errors.InvalidStateStoreException;
+import io.streamwright.processor.StateRestoreCallback;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TaskId;
@@ -41,9 +42,13 @@ public abstract class TypedStore<K, V> implements StateStore {
     /** Returns a new, unopened store with the same specification. */
     protected abstract TypedStore<K, V> again();
 
-    /** Makes the store usable outside of a task. */
-    final void standAlone(Standalone lifecycle) {
+    /** Makes the store usable outside of a task; null leaves its life cycle to a task. */
+    final void standAlone(@Nullable Standalone lifecycle) {
         standalone = lifecycle;
+    }
+
+    final StoreSpec<?> spec() {
+        return spec;
     }
 
     /** Opens the store on the bytes of a task. */
@@ -110,9 +115,12 @@ public abstract class TypedStore<K, V> implements StateStore {
         return new StoreStatus(current.task, current.bytes.consumed());
     }
 
-    /** Opens a standalone store. Does nothing for a store of a task. */
+    /** Joins the task of a custom store that wraps this one, or else opens a standalone store. */
     @Override
     public void init(StateStoreContext context, StateStore root) {
+        if (ground == null && standalone != null) {
+            context.register(root, new Registration(this));
+        }
         if (ground == null && standalone != null) {
             open(standalone.open(context), context.applicationId() + "-" + name() + "-changelog", context);
         }
@@ -130,6 +138,12 @@ public abstract class TypedStore<K, V> implements StateStore {
         if (ground != null && standalone != null) {
             standalone.commit();
         }
+    }
+
+    @Deprecated
+    @Override
+    public void flush() {
+        commit(Map.of());
     }
 
     /** Commits and closes a standalone store. Does nothing for a store of a task. */
@@ -164,6 +178,14 @@ public abstract class TypedStore<K, V> implements StateStore {
 
         <S> Row<K, V> row(K key, @Nullable S value, ValueShape<V, S> shape, @Nullable StoredRow<K, V> previous) {
             return Row.of(serdes, bytes, key, value, shape, previous);
+        }
+    }
+
+    /** Identifies a built-in store to the task, also through a context that user code has wrapped. */
+    record Registration(TypedStore<?, ?> store) implements StateRestoreCallback {
+        @Override
+        public void restore(byte[] key, byte @Nullable [] value) {
+            throw new UnsupportedOperationException("store " + store.name() + " is restored by its task");
         }
     }
 }

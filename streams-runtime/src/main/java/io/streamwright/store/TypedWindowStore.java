@@ -3,17 +3,17 @@ package io.streamwright.store;
 import io.streamwright.kstream.TimeWindow;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.state.BuiltInWindowStore;
 import io.streamwright.state.KeepsHeaders;
 import io.streamwright.state.KeyValueIterator;
-import io.streamwright.state.StoreLocation;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.TimestampedWindowStoreWithHeaders;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.ValueTimestampHeaders;
+import io.streamwright.state.WindowBytesStoreSupplier;
 import io.streamwright.state.WindowStore;
 import io.streamwright.state.WindowStoreIterator;
 import io.streamwright.state.WindowStoreSpec;
+import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowKey;
@@ -34,19 +34,13 @@ import org.jspecify.annotations.Nullable;
 abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements WindowStore<K, S> {
     private final WindowStoreSpec<K, V> spec;
     private final ValueShape<V, S> shape;
-    private final BuiltInWindowStore supplier;
+    private final WindowBytesStoreSupplier supplier;
 
     TypedWindowStore(WindowStoreSpec<K, V> spec, ValueShape<V, S> shape) {
-        super(spec, WindowsSpec.of(builtIn(spec)));
+        super(spec, WindowsSpec.of(spec));
         this.spec = spec;
         this.shape = shape;
-        this.supplier = builtIn(spec);
-    }
-
-    private static BuiltInWindowStore builtIn(WindowStoreSpec<?, ?> spec) {
-        return spec.builtIn()
-                .orElseThrow(() -> new IllegalArgumentException("store " + spec.name() + " is made by "
-                        + spec.supplier().getClass().getName() + ": take a supplier of window stores from Stores"));
+        this.supplier = spec.supplier();
     }
 
     static <K, V> TypedWindowStore<K, V, ?> of(WindowStoreSpec<K, V> spec) {
@@ -206,7 +200,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
 
     @Override
     public boolean persistent() {
-        return supplier.location() == StoreLocation.PERSISTENT;
+        return SuppliedStorage.isPersistent(spec, spec.supplier());
     }
 
     static final class Plain<K, V> extends TypedWindowStore<K, V, V> {

@@ -55,18 +55,17 @@ record StoreContext(TaskEnvironment environment, Cursor cursor) implements State
 
     @Override
     public void register(StateStore store, StateRestoreCallback restoreCallback) {
-        throw notTransactional(store);
+        throw wrongContext(store);
     }
 
     @Override
     public void register(StateStore store, StateRestoreCallback restoreCallback, CommitCallback commitCallback) {
-        throw notTransactional(store);
+        throw wrongContext(store);
     }
 
-    private static UnsupportedOperationException notTransactional(StateStore store) {
+    private static UnsupportedOperationException wrongContext(StateStore store) {
         return new UnsupportedOperationException(
-                "store " + store.name()
-                        + " restores itself, so that its writes could not be taken back with their transaction; build it with Stores");
+                "store " + store.name() + " can register only with the context that is passed to its init()");
     }
 
     @Override

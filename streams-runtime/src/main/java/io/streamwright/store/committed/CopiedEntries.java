@@ -2,6 +2,7 @@ package io.streamwright.store.committed;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -29,6 +30,13 @@ public final class CopiedEntries implements BytesIterator {
             entries.add(new Entry(rest.key(), rest.value()));
         }
         return new CopiedEntries(entries);
+    }
+
+    /** Copies a map in its iteration order. */
+    public static CopiedEntries of(Map<Bytes, byte[]> sorted) {
+        return new CopiedEntries(sorted.entrySet().stream()
+                .map(entry -> new Entry(entry.getKey(), entry.getValue()))
+                .toList());
     }
 
     @Override

@@ -1,17 +1,13 @@
 package io.streamwright.store.committed;
 
-import io.streamwright.KeyValue;
-import io.streamwright.processor.StateStoreContext;
-import io.streamwright.state.KeyValueBytesStoreSupplier;
-import io.streamwright.state.KeyValueIterator;
-import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.KeyValueStoreSpec;
 import io.streamwright.state.StoreLocation;
-import java.util.ArrayList;
+import io.streamwright.state.StoreSpec;
+import io.streamwright.state.StoreSupplier;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -21,36 +17,29 @@ import org.jspecify.annotations.Nullable;
  * <p>Such a store cannot write entries and position atomically. The position is therefore kept on the heap, and a store
  * with a changelog is cleared on opening and fully restored.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>The worker writes, and queries read from any thread. The supplied store need not be thread-safe, so every call to
+ * it holds this object's monitor.
  */
 public final class SuppliedStorage implements CommittedStorage, CommittedStore {
-    private final KeyValueStore<Bytes, byte[]> entries;
-    /** Guards all calls to the supplied store, which may not be thread-safe. The cache keeps such calls rare. */
-    private final ReentrantLock lock = new ReentrantLock();
 
-    private OptionalLong position = OptionalLong.empty();
+    private final SuppliedEntries.Opener opener;
+    private final Optional<TopicPartition> changelog;
+    private SuppliedEntries entries;
+    private OptionalLong position;
 
-    private SuppliedStorage(KeyValueStore<Bytes, byte[]> entries) {
-        this.entries = entries;
-    }
-
-    /** Creates and initializes the supplied store, and clears it if it has a changelog. */
-    public static SuppliedStorage open(
-            KeyValueBytesStoreSupplier supplier, StoreLayout layout, StateStoreContext context) {
-        KeyValueStore<Bytes, byte[]> entries = supplier.get();
-        entries.init(new SuppliedStoreContext(context), entries);
-        SuppliedStorage storage = new SuppliedStorage(entries);
-        if (layout.changelog().isPresent()) {
-            storage.reset(layout.name());
-        }
-        return storage;
+    /** Opens the supplied store, empty if it has a changelog. */
+    public SuppliedStorage(SuppliedEntries.Opener opener, Optional<TopicPartition> changelog) {
+        this.opener = opener;
+        this.changelog = changelog;
+        this.entries = opener.open(changelog.isPresent());
+        this.position = changelog.isPresent() ? OptionalLong.of(0) : OptionalLong.empty();
     }
 
     /** Returns whether the content of a store outlives the process. */
-    public static boolean isPersistent(KeyValueStoreSpec<?, ?> spec) {
+    public static boolean isPersistent(StoreSpec<?> spec, StoreSupplier<?> supplier) {
         return spec.location()
                 .map(location -> location == StoreLocation.PERSISTENT)
-                .orElseGet(() -> spec.supplier().get().persistent());
+                .orElseGet(() -> supplier.get().persistent());
     }
 
     @Override
@@ -59,71 +48,46 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
     }
 
     @Override
-    public OptionalLong position(String name) {
+    public synchronized OptionalLong position(String name) {
         return position;
     }
 
     @Override
-    public void write(List<StoreUpdate> updates) {
-        locked(() -> {
-            for (StoreUpdate update : updates) {
-                update.dropped().ifPresent(this::drop);
-                update.changes().forEach(entries::put);
-                position = OptionalLong.of(update.position());
+    public synchronized void write(List<StoreUpdate> updates) {
+        for (StoreUpdate update : updates) {
+            // After a commit without a response the position stays, and the restore delivers the changes again.
+            boolean isRepeatedLater = changelog.isPresent() && update.position() == position.orElse(0);
+            if (entries.isIdempotent() || !isRepeatedLater) {
+                entries.write(update);
             }
-            return null;
-        });
+            position = OptionalLong.of(update.position());
+            entries.store()
+                    .commit(changelog
+                            .map(partition -> Map.of(partition, update.position()))
+                            .orElse(Map.of()));
+        }
     }
 
     @Override
-    public void reset(String name) {
-        locked(() -> {
-            drop(KeyRange.ALL);
-            return null;
-        });
+    public synchronized void reset(String name) {
+        entries.store().close();
+        entries = opener.open(true);
         position = OptionalLong.of(0);
     }
 
-    private void drop(KeyRange range) {
-        List<Bytes> keys = new ArrayList<>();
-        try (BytesIterator inside = iterate(range, true)) {
-            for (; inside.isValid(); inside.advance()) {
-                keys.add(inside.key());
-            }
-        }
-        keys.forEach(entries::delete);
+    @Override
+    public synchronized byte @Nullable [] get(Bytes key) {
+        return entries.get(key);
     }
 
     @Override
-    public byte @Nullable [] get(Bytes key) {
-        return locked(() -> entries.get(key));
+    public synchronized BytesIterator iterate(KeyRange range, boolean forward) {
+        return new Guarded(entries.iterate(range, forward));
     }
 
     @Override
-    public BytesIterator iterate(KeyRange range, boolean forward) {
-        return locked(() -> new SuppliedIterator(open(range, forward), range));
-    }
-
-    private KeyValueIterator<Bytes, byte[]> open(KeyRange range, boolean forward) {
-        // The supplied store's upper bound is inclusive; SuppliedIterator skips the extra key.
-        if (range.start() == null && range.end() == null) {
-            return forward ? entries.all() : entries.reverseAll();
-        }
-        return forward ? entries.range(range.start(), range.end()) : entries.reverseRange(range.start(), range.end());
-    }
-
-    @Override
-    public long approximateEntries() {
-        return locked(entries::approximateNumEntries);
-    }
-
-    private <R extends @Nullable Object> R locked(Supplier<R> call) {
-        lock.lock();
-        try {
-            return call.get();
-        } finally {
-            lock.unlock();
-        }
+    public synchronized long approximateEntries() {
+        return entries.approximateEntries();
     }
 
     @Override
@@ -137,15 +101,13 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
     }
 
     @Override
-    public void close() {
-        locked(() -> {
-            entries.close();
-            return null;
-        });
+    public synchronized void close() {
+        entries.store().close();
     }
 
     /** Reads the latest commit on each call. */
     private final class Latest implements CommittedSnapshot {
+
         @Override
         public byte @Nullable [] get(Bytes key) {
             return SuppliedStorage.this.get(key);
@@ -153,11 +115,11 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
 
         @Override
         public BytesIterator iterate(KeyRange range, boolean forward) {
-            return locked(() -> {
-                try (BytesIterator inside = SuppliedStorage.this.iterate(range, forward)) {
+            synchronized (SuppliedStorage.this) {
+                try (BytesIterator inside = entries.iterate(range, forward)) {
                     return CopiedEntries.of(inside);
                 }
-            });
+            }
         }
 
         @Override
@@ -169,61 +131,43 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
         public void close() {}
     }
 
-    /** Adapts an iterator of the supplied store. Confined to the thread that opened it. */
-    private final class SuppliedIterator implements BytesIterator {
-        private final KeyValueIterator<Bytes, byte[]> rest;
-        private final KeyRange range;
-        private @Nullable KeyValue<Bytes, byte[]> entry;
+    /** Holds the monitor during the calls that can reach the supplied store. */
+    private final class Guarded implements BytesIterator {
+        private final BytesIterator rest;
 
-        SuppliedIterator(KeyValueIterator<Bytes, byte[]> rest, KeyRange range) {
+        Guarded(BytesIterator rest) {
             this.rest = rest;
-            this.range = range;
-            advance();
         }
 
         @Override
         public boolean isValid() {
-            return entry != null;
+            return rest.isValid();
         }
 
         @Override
         public Bytes key() {
-            return current().key;
+            return rest.key();
         }
 
         @Override
         public byte[] value() {
-            return current().value;
-        }
-
-        private KeyValue<Bytes, byte[]> current() {
-            KeyValue<Bytes, byte[]> current = entry;
-            if (current == null) {
-                throw new IllegalStateException("the iterator stands behind the last entry");
+            synchronized (SuppliedStorage.this) {
+                return rest.value();
             }
-            return current;
         }
 
         @Override
         public void advance() {
-            entry = locked(() -> {
-                while (rest.hasNext()) {
-                    KeyValue<Bytes, byte[]> next = rest.next();
-                    if (range.contains(next.key)) {
-                        return next;
-                    }
-                }
-                return null;
-            });
+            synchronized (SuppliedStorage.this) {
+                rest.advance();
+            }
         }
 
         @Override
         public void close() {
-            entry = null;
-            locked(() -> {
+            synchronized (SuppliedStorage.this) {
                 rest.close();
-                return null;
-            });
+            }
         }
     }
 }

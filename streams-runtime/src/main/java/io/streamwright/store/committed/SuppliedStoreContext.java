@@ -15,10 +15,16 @@ import org.apache.kafka.common.serialization.Serde;
 /**
  * The context passed to a user-supplied bytes store. It accepts but ignores restore callbacks, since the store is
  * restored through {@code put}.
- *
- * @param task the context to delegate to
  */
-record SuppliedStoreContext(StateStoreContext task) implements StateStoreContext {
+public class SuppliedStoreContext implements StateStoreContext {
+
+    private final StateStoreContext task;
+    private final File stateDir;
+
+    protected SuppliedStoreContext(StateStoreContext task, File stateDir) {
+        this.task = task;
+        this.stateDir = stateDir;
+    }
 
     @Override
     public String applicationId() {
@@ -52,7 +58,7 @@ record SuppliedStoreContext(StateStoreContext task) implements StateStoreContext
 
     @Override
     public File stateDir() {
-        return task.stateDir();
+        return stateDir;
     }
 
     @Override

@@ -111,6 +111,12 @@ public final class VersionedBytes implements VersionedBytesStore {
         store.commit(changelogOffsets);
     }
 
+    @Deprecated
+    @Override
+    public void flush() {
+        store.flush();
+    }
+
     @Override
     public void close() {
         store.close();

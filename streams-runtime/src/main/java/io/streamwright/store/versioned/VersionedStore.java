@@ -1,7 +1,7 @@
 package io.streamwright.store.versioned;
 
 import io.streamwright.state.BuiltInVersionedStore;
-import io.streamwright.state.StoreLocation;
+import io.streamwright.state.Stores;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
@@ -10,9 +10,11 @@ import io.streamwright.state.VersionedStoreSpec;
 import io.streamwright.store.RowId;
 import io.streamwright.store.StoreSerdes;
 import io.streamwright.store.TypedStore;
+import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.query.VersionHistory;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -43,9 +45,13 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     public VersionedStore(VersionedStoreSpec<K, V> spec) {
         super(spec);
         this.spec = spec;
-        this.supplier = spec.builtIn()
-                .orElseThrow(() -> new IllegalArgumentException("store " + spec.name() + " is made by "
-                        + spec.supplier().getClass().getName() + ": take a supplier of versioned stores from Stores"));
+        this.supplier = settings(spec);
+    }
+
+    /** Returns the retention of a store of any supplier, and how often old versions are removed. */
+    public static BuiltInVersionedStore settings(VersionedStoreSpec<?, ?> spec) {
+        return spec.builtIn().orElseGet(() -> (BuiltInVersionedStore) Stores.inMemoryVersionedKeyValueStore(
+                spec.name(), Duration.ofMillis(spec.supplier().historyRetentionMs())));
     }
 
     @Override
@@ -170,7 +176,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
 
     @Override
     public boolean persistent() {
-        return supplier.location() == StoreLocation.PERSISTENT;
+        return SuppliedStorage.isPersistent(spec, spec.supplier());
     }
 
     private record VersionRow<K, V>(

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -201,14 +202,23 @@ public final class TaskView {
      * Runs a query on a committed snapshot of a store.
      *
      * @param stale whether to allow a store that is opening or restoring, which may reflect part of a transaction
-     * @param question the query. Its store argument is valid only during the call; iterators that it returns keep the
+     * @param query the query. Its store argument is valid only during the call; iterators that it returns keep the
      *     snapshot and must be closed
      * @throws StateStoreRestoringException if the task is restoring and {@code stale} is false
      * @throws StreamsRebalancingException if the task is opening and {@code stale} is false
      * @throws StateStoreMigratedException if the task was closed
      */
     public <R extends @Nullable Object> PositionedResult<R> ask(
-            String store, boolean stale, Function<? super StateStore, R> question) {
+            String store, boolean stale, Function<? super StateStore, R> query) {
+        return this.<R>read(
+                store,
+                stale,
+                bytes -> query.apply(
+                        Objects.requireNonNull(stores.get(store)).typed().apply(bytes)));
+    }
+
+    /** Like {@link #ask}, for the serialized entries. */
+    <R extends @Nullable Object> PositionedResult<R> read(String store, boolean stale, Function<StoreBytes, R> query) {
         ViewedStore asked = stores.get(store);
         if (asked == null) {
             throw new IllegalArgumentException("task " + task + " has no store " + store);
@@ -216,7 +226,7 @@ public final class TaskView {
         StoreView taken = take(asked, stale);
         boolean answered = false;
         try (StoreView view = taken) {
-            R value = question.apply(asked.typed().apply(view));
+            R value = query.apply(view);
             answered = true;
             return new PositionedResult<>(value, view.consumed());
         } finally {

@@ -2,7 +2,10 @@ package io.streamwright.store.window;
 
 import io.streamwright.state.BuiltInSessionStore;
 import io.streamwright.state.BuiltInWindowStore;
+import io.streamwright.state.SessionStoreSpec;
 import io.streamwright.state.StoreLocation;
+import io.streamwright.state.StoreSpec;
+import io.streamwright.state.WindowStoreSpec;
 
 /**
  * The settings common to window and session stores.
@@ -20,6 +23,22 @@ public record WindowsSpec(
                 supplier.retentionPeriod(),
                 supplier.segmentIntervalMs(),
                 order(supplier));
+    }
+
+    /** Describes a window store of any supplier. */
+    public static WindowsSpec of(WindowStoreSpec<?, ?> spec) {
+        return spec.builtIn().map(WindowsSpec::of).orElseGet(() -> supplied(spec, KeyForm.WINDOW));
+    }
+
+    /** Describes a session store of any supplier. */
+    public static WindowsSpec of(SessionStoreSpec<?, ?> spec) {
+        return spec.builtIn().map(WindowsSpec::of).orElseGet(() -> supplied(spec, KeyForm.SESSION));
+    }
+
+    /** The supplier's own segment interval is not used: in-memory stores report a single millisecond. */
+    private static WindowsSpec supplied(StoreSpec<?> spec, KeyForm form) {
+        long retentionMs = spec.retentionMs().orElseThrow();
+        return new WindowsSpec(spec.name(), form, retentionMs, Math.max(1, retentionMs / 2), WindowLayout.Order.BY_KEY);
     }
 
     private static WindowLayout.Order order(BuiltInWindowStore supplier) {

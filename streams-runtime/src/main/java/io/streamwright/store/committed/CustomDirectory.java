@@ -1,0 +1,62 @@
+package io.streamwright.store.committed;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.streamwright.errors.ProcessorStateException;
+import io.streamwright.processor.StateStore;
+import io.streamwright.processor.StateStoreContext;
+import io.streamwright.state.StoreSupplier;
+import java.io.File;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The files of one user-defined store, kept apart from the task's so that they can be deleted for a rebuild. */
+public record CustomDirectory(Path root) {
+
+    public static CustomDirectory of(Path taskDirectory, String store) {
+        return new CustomDirectory(taskDirectory.resolve("custom-" + URLEncoder.encode(store, StandardCharsets.UTF_8)));
+    }
+
+    /** Creates and returns the store's {@code stateDir()}, and deletes its content if {@code empty} is true. */
+    public File prepare(boolean empty) {
+        Path files = root.resolve("files");
+        try {
+            if (empty && Files.exists(files)) {
+                MoreFiles.deleteRecursively(files, RecursiveDeleteOption.ALLOW_INSECURE);
+            }
+            return Files.createDirectories(files).toFile();
+        } catch (IOException e) {
+            throw new ProcessorStateException("cannot prepare store directory " + files, e);
+        }
+    }
+
+    /** Creates a bytes store and initializes it in this directory. */
+    public <S extends StateStore> S open(StoreSupplier<S> supplier, StateStoreContext task, boolean empty) {
+        var context = new SuppliedStoreContext(task, prepare(empty));
+        S store = supplier.get();
+        store.init(context, store);
+        return store;
+    }
+
+    /** Returns the directory of the built-in store that a custom store wraps. */
+    public Path wrapped() {
+        return root.resolve("wrapped");
+    }
+
+    /** Returns whether the store has ever used its changelog. If not, its files may be the only copy. */
+    public boolean isLogged() {
+        return Files.exists(root.resolve("logged"));
+    }
+
+    /** Records that the files can be rebuilt from the changelog. */
+    public void markLogged() {
+        try {
+            Files.write(root.resolve("logged"), new byte[0]);
+        } catch (IOException e) {
+            throw new ProcessorStateException("cannot write to store directory " + root, e);
+        }
+    }
+}

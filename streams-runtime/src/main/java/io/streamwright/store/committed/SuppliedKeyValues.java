@@ -1,0 +1,96 @@
+package io.streamwright.store.committed;
+
+import io.streamwright.KeyValue;
+import io.streamwright.processor.StateStoreContext;
+import io.streamwright.state.KeyValueBytesStoreSupplier;
+import io.streamwright.state.KeyValueIterator;
+import io.streamwright.state.KeyValueStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/** Adapts a user-supplied key-value store. */
+public record SuppliedKeyValues(KeyValueStore<Bytes, byte[]> store) implements SuppliedEntries {
+
+    /** See {@link Opener#open}. */
+    public static SuppliedKeyValues open(KeyValueBytesStoreSupplier supplier, StateStoreContext task, boolean empty) {
+        KeyValueStore<Bytes, byte[]> store = supplier.get();
+        store.init(new SuppliedStoreContext(task, task.stateDir()), store);
+        if (empty) {
+            List<Bytes> keys = new ArrayList<>();
+            try (KeyValueIterator<Bytes, byte[]> all = store.all()) {
+                all.forEachRemaining(entry -> keys.add(entry.key));
+            }
+            keys.forEach(store::delete);
+        }
+        return new SuppliedKeyValues(store);
+    }
+
+    @Override
+    public byte @Nullable [] get(Bytes key) {
+        return store.get(key);
+    }
+
+    @Override
+    public BytesIterator iterate(KeyRange range, boolean forward) {
+        if (range.equals(KeyRange.ALL)) {
+            return new InRange(forward ? store.all() : store.reverseAll(), range);
+        }
+        return new InRange(
+                forward ? store.range(range.start(), range.end()) : store.reverseRange(range.start(), range.end()),
+                range);
+    }
+
+    @Override
+    public void write(StoreUpdate update) {
+        update.changes().forEach(store::put);
+    }
+
+    @Override
+    public long approximateEntries() {
+        return store.approximateNumEntries();
+    }
+
+    /** Skips the upper bound, which the supplied store includes. */
+    private static final class InRange implements BytesIterator {
+        private final KeyValueIterator<Bytes, byte[]> rest;
+        private final KeyRange range;
+        private @Nullable KeyValue<Bytes, byte[]> entry;
+
+        InRange(KeyValueIterator<Bytes, byte[]> rest, KeyRange range) {
+            this.rest = rest;
+            this.range = range;
+            advance();
+        }
+
+        @Override
+        public boolean isValid() {
+            return entry != null;
+        }
+
+        @Override
+        public Bytes key() {
+            return Objects.requireNonNull(entry).key;
+        }
+
+        @Override
+        public byte[] value() {
+            return Objects.requireNonNull(entry).value;
+        }
+
+        @Override
+        public void advance() {
+            do {
+                entry = rest.hasNext() ? rest.next() : null;
+            } while (entry != null && !range.contains(entry.key));
+        }
+
+        @Override
+        public void close() {
+            entry = null;
+            rest.close();
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package io.streamwright.store.window;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
+import io.streamwright.KeyValue;
+import io.streamwright.kstream.SessionWindow;
+import io.streamwright.kstream.Windowed;
+import io.streamwright.processor.StateStore;
+import io.streamwright.state.SessionStore;
+import io.streamwright.state.SessionStoreSpec;
+import io.streamwright.state.WindowStore;
+import io.streamwright.state.WindowStoreSpec;
+import io.streamwright.store.committed.BytesIterator;
+import io.streamwright.store.committed.CopiedEntries;
+import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.StoreInvariantException;
+import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.committed.SuppliedEntries;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adapts a user-supplied window or session store to the {@link WindowLayout.Order#BY_KEY} layout.
+ *
+ * <p>The supplied store expires windows by its own retention. Windows that the engine needs for longer, because an
+ * input lags, move to the heap before the write that would expire them. Scans are copied, since the supplied store's
+ * order is unknown.
+ */
+public abstract class SuppliedWindows implements SuppliedEntries {
+
+    private final WindowLayout layout;
+    private final KeyForm form;
+    private final NavigableMap<Bytes, byte[]> beyondRetention = new TreeMap<>();
+    private WindowHeader header;
+
+    private SuppliedWindows(WindowsSpec spec) {
+        this.layout = WindowLayout.of(spec, null);
+        this.form = spec.form();
+        this.header = layout.fresh();
+    }
+
+    /** Adapts an initialized window store, and deletes its windows if {@code empty} is true. */
+    public static SuppliedWindows of(WindowStoreSpec<?, ?> spec, WindowStore<Bytes, byte[]> store, boolean empty) {
+        return load(new Windows(spec, store), empty);
+    }
+
+    /** Adapts an initialized session store, and deletes its sessions if {@code empty} is true. */
+    public static SuppliedWindows of(SessionStoreSpec<?, ?> spec, SessionStore<Bytes, byte[]> store, boolean empty) {
+        return load(new Sessions(spec, store), empty);
+    }
+
+    private static SuppliedWindows load(SuppliedWindows windows, boolean empty) {
+        List<byte[]> keys = new ArrayList<>();
+        if (windows.store().persistent()) {
+            windows.scan(null, 0, Long.MAX_VALUE, (key, value) -> keys.add(key));
+        }
+        for (byte[] key : keys) {
+            if (!empty) {
+                long timeMs = windows.form.timeOf(key);
+                windows.header = windows.header.after(timeMs, timeMs, windows.isIdempotent() ? 0 : keys.size());
+            } else if (windows.isIdempotent()) {
+                windows.put(key, null);
+            } else {
+                throw new StoreInvariantException(
+                        "store " + windows.store().name() + " retains duplicates and is not empty before its restore:"
+                                + " keep its data under stateDir(), clear it in init(), or disable logging");
+            }
+        }
+        return windows;
+    }
+
+    /** Writes or deletes a window, given by its changelog key. */
+    abstract void put(byte[] windowKey, byte @Nullable [] value);
+
+    /** Visits at least the windows in an inclusive time range, with their changelog keys. A null key means all keys. */
+    abstract void scan(@Nullable Bytes key, long fromMs, long toMs, BiConsumer<byte[], byte[]> visitor);
+
+    @Override
+    public byte @Nullable [] get(Bytes stored) {
+        if (stored.equals(WindowHeader.KEY)) {
+            return header.toBytes();
+        }
+        long timeMs = layout.timeOf(stored);
+        return timeMs < layout.retentionStartMs(header)
+                ? beyondRetention.get(stored)
+                : read(Bytes.wrap(layout.keyOf(stored)), timeMs, timeMs).get(stored);
+    }
+
+    @Override
+    public BytesIterator iterate(KeyRange range, boolean forward) {
+        NavigableMap<Bytes, byte[]> found = range.of(candidates(range.start(), range.end()));
+        found.putAll(range.of(beyondRetention));
+        return CopiedEntries.of(forward ? found : found.descendingMap());
+    }
+
+    /** Recovers the key or the segments from the bounds that {@link WindowLayout} computed. */
+    private NavigableMap<Bytes, byte[]> candidates(@Nullable Bytes start, @Nullable Bytes end) {
+        if (start == null || end == null || end.equals(WindowHeader.KEY)) {
+            return read(null, 0, Long.MAX_VALUE);
+        }
+        int length = start.get().length;
+        if (length >= Long.BYTES + form.suffixBytes() && end.get().length == length + 1) {
+            Bytes last = Bytes.wrap(Arrays.copyOf(end.get(), length));
+            byte[] key = layout.keyOf(start);
+            if (layout.hasKey(last, key)) {
+                return read(Bytes.wrap(key), layout.timeOf(start), layout.timeOf(last));
+            }
+        }
+        long endSegment = Longs.fromByteArray(end.get()) + (end.get().length > Long.BYTES ? 1 : 0);
+        return read(
+                null,
+                Longs.fromByteArray(start.get()) * layout.segmentIntervalMs(),
+                LongMath.saturatedMultiply(endSegment, layout.segmentIntervalMs()) - 1);
+    }
+
+    private NavigableMap<Bytes, byte[]> read(@Nullable Bytes key, long fromMs, long toMs) {
+        long firstMs = Math.max(fromMs, layout.retentionStartMs(header));
+        long lastMs = Math.min(toMs, header.observedMs());
+        NavigableMap<Bytes, byte[]> found = new TreeMap<>();
+        if (firstMs <= lastMs) {
+            scan(key, firstMs, lastMs, (windowKey, value) -> {
+                long timeMs = form.timeOf(windowKey);
+                if (firstMs <= timeMs && timeMs <= lastMs) {
+                    found.put(layout.stored(windowKey), value);
+                }
+            });
+        }
+        return found;
+    }
+
+    @Override
+    public void write(StoreUpdate update) {
+        update.changes().forEach((stored, value) -> {
+            if (stored.equals(WindowHeader.KEY)) {
+                advance(Objects.requireNonNull(WindowHeader.of(value)));
+            }
+        });
+        update.dropped().ifPresent(range -> range.of(beyondRetention).clear());
+        update.changes().forEach((stored, value) -> {
+            if (!stored.equals(WindowHeader.KEY)) {
+                apply(stored, value);
+            }
+        });
+    }
+
+    private void advance(WindowHeader next) {
+        beyondRetention.putAll(read(null, layout.firstLiveMs(next), layout.retentionStartMs(next) - 1));
+        header = next;
+    }
+
+    private void apply(Bytes stored, byte @Nullable [] value) {
+        if (layout.timeOf(stored) >= layout.retentionStartMs(header)) {
+            put(Objects.requireNonNull(layout.toChangelog(stored)), value);
+        } else if (value == null) {
+            beyondRetention.remove(stored);
+        } else {
+            beyondRetention.put(stored, value);
+        }
+    }
+
+    private static final class Windows extends SuppliedWindows {
+        private final WindowStore<Bytes, byte[]> store;
+        private final boolean retainsDuplicates;
+
+        Windows(WindowStoreSpec<?, ?> spec, WindowStore<Bytes, byte[]> store) {
+            super(WindowsSpec.of(spec));
+            this.store = store;
+            this.retainsDuplicates = spec.supplier().retainDuplicates();
+        }
+
+        @Override
+        public StateStore store() {
+            return store;
+        }
+
+        @Override
+        public boolean isIdempotent() {
+            return !retainsDuplicates;
+        }
+
+        @Override
+        void put(byte[] windowKey, byte @Nullable [] value) {
+            store.put(Bytes.wrap(WindowKey.keyOf(windowKey)), value, WindowKey.startOf(windowKey));
+        }
+
+        @Override
+        void scan(@Nullable Bytes key, long fromMs, long toMs, BiConsumer<byte[], byte[]> visitor) {
+            // The store hides sequence numbers. Counting from zero sorts its duplicates before uncommitted ones.
+            Multiset<KeyValue<Bytes, Long>> seen = HashMultiset.create();
+            BiConsumer<KeyValue<Bytes, Long>, byte[]> numbered = (window, value) ->
+                    visitor.accept(WindowKey.of(window.key.get(), window.value, seen.add(window, 1)), value);
+            if (key == null) {
+                try (var rows = store.fetchAll(fromMs, toMs)) {
+                    rows.forEachRemaining(row -> numbered.accept(
+                            KeyValue.pair(row.key.key(), row.key.window().start()), row.value));
+                }
+            } else {
+                try (var rows = store.fetch(key, fromMs, toMs)) {
+                    rows.forEachRemaining(row -> numbered.accept(KeyValue.pair(key, row.key), row.value));
+                }
+            }
+        }
+    }
+
+    private static final class Sessions extends SuppliedWindows {
+        private final SessionStore<Bytes, byte[]> store;
+
+        Sessions(SessionStoreSpec<?, ?> spec, SessionStore<Bytes, byte[]> store) {
+            super(WindowsSpec.of(spec));
+            this.store = store;
+        }
+
+        @Override
+        public StateStore store() {
+            return store;
+        }
+
+        @Override
+        void put(byte[] windowKey, byte @Nullable [] value) {
+            Windowed<Bytes> session = new Windowed<>(
+                    Bytes.wrap(Arrays.copyOf(windowKey, windowKey.length - SessionKey.SUFFIX_BYTES)),
+                    new SessionWindow(SessionKey.startOf(windowKey), SessionKey.endOf(windowKey)));
+            if (value == null) {
+                store.remove(session);
+            } else {
+                store.put(session, value);
+            }
+        }
+
+        @Override
+        void scan(@Nullable Bytes key, long fromMs, long toMs, BiConsumer<byte[], byte[]> visitor) {
+            try (var rows = key == null ? store.fetch(null, null) : store.findSessions(key, fromMs, toMs)) {
+                rows.forEachRemaining(row -> visitor.accept(
+                        SessionKey.of(
+                                row.key.key().get(),
+                                row.key.window().start(),
+                                row.key.window().end()),
+                        row.value));
+            }
+        }
+    }
+}
