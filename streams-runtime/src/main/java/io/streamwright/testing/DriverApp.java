@@ -1,5 +1,9 @@
 package io.streamwright.testing;
 
+import java.util.LinkedHashMap;
+import io.streamwright.task.TaskFailure;
+import org.apache.kafka.common.TopicPartition;
+import io.streamwright.transaction.TransactionFailedException;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
 import io.streamwright.Topology;
@@ -33,8 +37,11 @@ final class DriverApp implements AutoCloseable {
     private boolean byHand;
     private boolean crashed;
 
+/** Whether the last run ended with a failure of user code, rather than of the log. */
+private boolean userCodeFailed;
+
     private DriverApp(
-            Topology topology,
+            Topology topology, DriverTopology adaptation,
             StreamsConfig settings,
             Path stateDirectory,
             InputTopics topics,
@@ -43,16 +50,16 @@ final class DriverApp implements AutoCloseable {
         this.topics = topics;
         this.log = log;
         this.clock = clock;
-        this.app = new SteppedApp(topology, settings, faults.wrap(log.newClient()), stateDirectory, clock);
+        this.app = new SteppedApp(topology, settings, faults.wrap(log.newClient()), stateDirectory, clock, adaptation);
     }
 
     /** Creates an application with its own state directory, and starts it if its source topics exist. */
     static DriverApp open(
-            Topology topology, StreamsConfig settings, InputTopics topics, DriverLog log, DriverClock clock) {
+            Topology topology, DriverTopology adaptation, StreamsConfig settings, InputTopics topics, DriverLog log, DriverClock clock) {
         Path directory = newDirectory(settings);
         DriverApp opened;
         try {
-            opened = new DriverApp(topology, settings, directory, topics, log, clock);
+            opened = new DriverApp(topology, adaptation, settings, directory, topics, log, clock);
         } catch (RuntimeException e) {
             deleteEmpty(directory, e);
             throw e;
@@ -208,7 +215,19 @@ final class DriverApp implements AutoCloseable {
         }
     }
 
-    private void run() {
+    /** Drops the records on which tasks have failed. With manual commits they are retried instead. */
+void skipFailedRecords() {
+if (byHand || !userCodeFailed) { return; }
+userCodeFailed = false;
+for (Task task : app.tasks()) { if (task.isStarted() && !task.isRunning()) {
+Map<TopicPartition, Long> positions = new LinkedHashMap<>();
+task.inputs().queues().all().forEach(queue -> positions.put(queue.partition(), 0L));
+positions.putAll(task.committedOffsets());
+if (log.offsets().skipNext(positions)) {
+// The task may have fetched the record again since it rewound.
+task.inputs().queues().all().forEach(queue -> task.inputs().seek(queue, positions.getOrDefault(queue.partition(), 0L), queue.partitionTime())); } } } }
+
+private void run() { userCodeFailed = false;
         log.step();
         int idleTurns = 0;
         for (int turn = 0; idleTurns < IDLE_TURNS; turn++) {
@@ -224,7 +243,7 @@ final class DriverApp implements AutoCloseable {
             }
         }
         app.takeFailure().ifPresent(failure -> {
-            throw failure;
+            userCodeFailed = failure instanceof TaskFailure && !(failure.getCause() instanceof TransactionFailedException); throw failure;
         });
     }
 

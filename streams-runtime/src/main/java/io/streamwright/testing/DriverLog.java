@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import java.util.HashMap;
+import java.util.function.Predicate;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
@@ -20,7 +22,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,9 +51,10 @@ final class DriverLog implements AutoCloseable {
     private final LogReader reader;
     private final TransactionalWriter writer;
     private final Map<String, Deque<ProducerRecord<byte[], byte[]>>> produced = new LinkedHashMap<>();
-    private final Set<Place> piped = new HashSet<>();
+    private final Map<Place, Long> pipedTimestamps = new HashMap<>();
+private final InputOffsets offsets;
 
-    DriverLog(Clock clock) {
+    DriverLog(Clock clock, Predicate<String> isInput) { offsets = new InputOffsets(isInput);
         log = EmbeddedLog.byHand(new MemoryLogStorage(NAME), EmbeddedLogSettings.DEFAULT.with(LIMITS), clock);
         client = log.client();
         reader = client.openReader(ReaderOptions.DEFAULT);
@@ -60,9 +62,10 @@ final class DriverLog implements AutoCloseable {
     }
 
     /** Returns a client for the application. */
-    LogClient newClient() {
-        return log.client();
-    }
+    LogClient newClient() { return new DriverLogClient(log.client(), this::offsets); }
+
+/** Returns the offsets of all input that is committed by now. */
+InputOffsets offsets() { takeOutputs(); return offsets; }
 
     boolean hasTopic(String topic) {
         return client.topics().describe(topic).isPresent();
@@ -95,7 +98,7 @@ final class DriverLog implements AutoCloseable {
             TopicPartition partition, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Headers headers) {
         writer.begin();
         try {
-            writer.append(partition, timestamp, key, value, headers.toArray());
+            writer.append(partition, Math.max(0, timestamp), key, value, headers.toArray());
         } catch (RuntimeException e) {
             writer.abort().join();
             throw e;
@@ -104,7 +107,7 @@ final class DriverLog implements AutoCloseable {
         if (next == null) {
             throw new IllegalStateException("the log does not say where it put a record of partition " + partition);
         }
-        piped.add(new Place(partition, next - 1));
+        pipedTimestamps.put(new Place(partition, next - 1), timestamp);
     }
 
     /** Reads what the application has committed since the last call. */
@@ -115,7 +118,7 @@ final class DriverLog implements AutoCloseable {
             for (FetchedRecords ofPartition : fetched) {
                 TopicPartition partition = ofPartition.partition();
                 for (LogRecord record : ofPartition.records()) {
-                    if (!piped.remove(new Place(partition, record.offset()))) {
+                    Long piped = pipedTimestamps.remove(new Place(partition, record.offset())); offsets.add(partition, record.offset(), piped == null ? record.timestamp() : piped); if (piped == null) {
                         take(partition, record);
                     }
                 }

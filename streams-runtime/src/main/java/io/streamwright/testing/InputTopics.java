@@ -12,11 +12,12 @@ import java.util.stream.Stream;
 
 /** The source topics and patterns of a topology. */
 final class InputTopics {
-    private final Set<String> named;
+    private final String internalPrefix;
+private final Set<String> named;
     private final Set<String> read;
     private final List<Pattern> patterns;
 
-    InputTopics(Blueprint program, String applicationId) {
+    InputTopics(Blueprint program, String applicationId) { internalPrefix = applicationId + "-";
         List<SourceNode> sources = Stream.concat(program.subTopologies().stream(), program.globals().stream())
                 .flatMap(part -> part.nodes().stream())
                 .filter(SourceNode.class::isInstance)
@@ -43,7 +44,7 @@ final class InputTopics {
     }
 
     /** Returns whether the name is that of a source topic or matches a source pattern. */
-    boolean isRead(String topic) {
+    boolean isRead(String topic) { if (topic.startsWith(internalPrefix) && topic.endsWith("-changelog")) { return read.contains(topic); }
         return read.contains(topic)
                 || patterns.stream().anyMatch(pattern -> pattern.matcher(topic).matches());
     }

@@ -66,7 +66,8 @@ public class TestInputTopic<K, V> {
      * Pipes a record, and lets the application process it.
      *
      * @throws IllegalArgumentException if the application does not read the topic
-     * @throws io.streamwright.errors.StreamsException if the application fails; the record stays on the log, uncommitted
+     * @throws io.streamwright.errors.StreamsException if the application fails; the next input skips the
+     *     record, unless commits are manual or faults are injected
      */
     public void pipeInput(TestRecord<K, V> record) {
         driver.pipe(topic, null, record, timeOf(record), keySerializer, valueSerializer);

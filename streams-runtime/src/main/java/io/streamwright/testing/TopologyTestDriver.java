@@ -60,11 +60,11 @@ public class TopologyTestDriver implements Closeable {
 
     /** Creates a driver whose wall clock starts at the current time. */
     public TopologyTestDriver(Topology topology, Properties config) {
-        this(topology, config, Instant.ofEpochMilli(Clock.system().nowMs()));
+        this(topology, config, null);
     }
 
     /** Creates a driver with the default configuration, whose wall clock starts at the given time. */
-    public TopologyTestDriver(Topology topology, Instant initialWallClockTime) {
+    public TopologyTestDriver(Topology topology, @Nullable Instant initialWallClockTime) {
         this(topology, new Properties(), initialWallClockTime);
     }
 
@@ -74,8 +74,8 @@ public class TopologyTestDriver implements Closeable {
      * @param config the application configuration; {@code application.id} and {@code bootstrap.servers} are optional
      * @param initialWallClockTime the wall-clock time until {@link #advanceWallClockTime} is called
      */
-    public TopologyTestDriver(Topology topology, Properties config, Instant initialWallClockTime) {
-        this(topology, config, initialWallClockTime, Map.of());
+    public TopologyTestDriver(Topology topology, Properties config, @Nullable Instant initialWallClockTime) {
+        this(topology, config, initialWallClockTime, Map.of(), true);
     }
 
     /**
@@ -89,15 +89,16 @@ public class TopologyTestDriver implements Closeable {
      * @throws io.streamwright.errors.StreamsException if a task fails to initialize
      */
     public TopologyTestDriver(
-            Topology topology, Properties config, Instant initialWallClockTime, Map<String, Integer> partitions) {
+            Topology topology, Properties config, Instant initialWallClockTime, Map<String, Integer> partitions) { this(topology, config, initialWallClockTime, partitions, false); }
+
+private TopologyTestDriver(Topology topology, Properties config, @Nullable Instant initialWallClockTime, Map<String, Integer> partitions, boolean singlePartition) { var adaptation = new DriverTopology(Set.copyOf(partitions.keySet()), singlePartition);
         StreamsConfig settings = new StreamsConfig(completed(config));
-        clock = new DriverClock(initialWallClockTime.toEpochMilli());
-        log = new DriverLog(clock);
-        topics = new InputTopics(topology.blueprint(), settings.getString(StreamsConfig.APPLICATION_ID_CONFIG));
+        clock = new DriverClock(initialWallClockTime == null ? Clock.system().nowMs() : initialWallClockTime.toEpochMilli());
+        topics = new InputTopics(adaptation.apply(topology.blueprint()), settings.getString(StreamsConfig.APPLICATION_ID_CONFIG)); log = new DriverLog(clock, topics::isRead);
         try {
             partitions.forEach(log::create);
             topics.named().stream().filter(topic -> !log.hasTopic(topic)).forEach(topic -> log.create(topic, 1));
-            app = DriverApp.open(topology, settings, topics, log, clock);
+            app = DriverApp.open(topology, adaptation, settings, topics, log, clock);
         } catch (RuntimeException | Error e) {
             log.close();
             throw e;
@@ -161,7 +162,7 @@ public class TopologyTestDriver implements Closeable {
         if (!topics.isRead(topic)) {
             throw new IllegalArgumentException("Unknown topic: " + topic);
         }
-        if (!log.hasTopic(topic)) {
+        app.skipFailedRecords(); if (!log.hasTopic(topic)) {
             app.addTopic(topic);
         }
         int target = partition == null ? log.partitionOf(topic, key) : partition;
@@ -210,7 +211,7 @@ public class TopologyTestDriver implements Closeable {
         if (advance.isNegative()) {
             throw new IllegalArgumentException("the wall clock cannot go back: " + advance);
         }
-        clock.advance(advance.toMillis());
+        app.skipFailedRecords(); clock.advance(advance.toMillis());
         app.settle();
     }
 
