@@ -1,67 +1,123 @@
 package io.streamwright.testing;
 
+import io.streamwright.Topology;
+import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.RepartitionTopic;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopologyNode;
+import java.util.AbstractSet;
 import java.util.HashMap;
-import org.apache.kafka.common.header.Headers;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.apache.kafka.common.header.internals.RecordHeaders;
-import io.streamwright.topology.RepartitionTopic;
 import java.util.Set;
-import io.streamwright.topology.SinkNode;
-import io.streamwright.processor.StreamPartitioner;
-import io.streamwright.topology.SubTopology;
-import io.streamwright.Topology;
-import io.streamwright.topology.TopologyNode;
 import java.util.function.UnaryOperator;
-import java.util.AbstractSet;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Adapts a topology to a test that does not declare its topics.
  *
  * @param declared the topics whose partition count the test gave
- * @param singlePartition whether {@code Repartitioned.numberOfPartitions} is ignored
+ * @param singlePartition whether {@code Repartitioned.numberOfPartitions} is ignored, and patterns need no match
  */
 record DriverTopology(Set<String> declared, boolean singlePartition) implements UnaryOperator<Blueprint> {
 
-private static final String PLACEHOLDER = "topology-test-driver-placeholder";
+    private static final String PLACEHOLDER = "__placeholder__";
 
-@Override
-public Blueprint apply(Blueprint topology) {
-Map<String, RepartitionTopic> repartitions = new HashMap<>(topology.repartitionTopics());
-if (singlePartition) { repartitions.replaceAll((name, topic) -> new RepartitionTopic(topic.topic(), OptionalInt.empty())); }
-List<SubTopology> parts = topology.subTopologies().stream().map(part -> new SubTopology(part.id(), part.nodes().stream().map(this::adapt).toList(), part.stores(), part.callSites())).toList();
-if (parts.isEmpty() && topology.globals().isEmpty()) {
-var bytes = new ByteArrayDeserializer();
-parts = new Topology().addSource(PLACEHOLDER, bytes, bytes, PLACEHOLDER).blueprint().subTopologies(); }
-return new Blueprint(parts, topology.globals(), topology.stores(), repartitions, topology.copartitioned()); }
+    @Override
+    public Blueprint apply(Blueprint topology) {
+        Map<String, RepartitionTopic> repartitions = new HashMap<>(topology.repartitionTopics());
+        if (singlePartition) {
+            repartitions.replaceAll((name, topic) -> new RepartitionTopic(topic.topic(), OptionalInt.empty()));
+        }
+        List<SubTopology> parts = topology.subTopologies().stream()
+                .map(part -> new SubTopology(
+                        part.id(), part.nodes().stream().map(this::adapt).toList(), part.stores(), part.callSites()))
+                .toList();
+        if (parts.isEmpty() && topology.globals().isEmpty()) {
+            var bytes = new ByteArrayDeserializer();
+            parts = new Topology()
+                    .addSource(PLACEHOLDER, bytes, bytes, PLACEHOLDER)
+                    .blueprint()
+                    .subTopologies();
+        }
+        return new Blueprint(parts, topology.globals(), topology.stores(), repartitions, topology.copartitioned());
+    }
 
-private TopologyNode adapt(TopologyNode node) {
-if (node instanceof SinkNode sink && sink.partitioner() != null) {
-return new SinkNode(sink.name(), sink.parents(), sink.target(), sink.keySerializer(), sink.valueSerializer(), new AnyPartition<>(sink.partitioner(), declared)); }
-return node; }
+    private TopologyNode adapt(TopologyNode node) {
+        if (node instanceof SinkNode sink && sink.partitioner() != null) {
+            return new SinkNode(
+                    sink.name(),
+                    sink.parents(),
+                    sink.target(),
+                    sink.keySerializer(),
+                    sink.valueSerializer(),
+                    new AnyPartition<>(sink.partitioner(), declared));
+        }
+        if (singlePartition
+                && node instanceof SourceNode source
+                && source.pattern().isPresent()) {
+            Pattern given = source.pattern().get();
+            String regex = (given.flags() & Pattern.LITERAL) == 0 ? given.pattern() : Pattern.quote(given.pattern());
+            Pattern widened = Pattern.compile(
+                    Pattern.quote(placeholderOf(source)) + "|" + regex, given.flags() & ~Pattern.LITERAL);
+            return new SourceNode(
+                    source.name(),
+                    List.of(),
+                    Optional.of(widened),
+                    source.keyDeserializer(),
+                    source.valueDeserializer(),
+                    source.timestampExtractor(),
+                    source.offsetReset());
+        }
+        return node;
+    }
 
-/** Redirects every chosen partition of an undeclared topic to its only one. */
-private record AnyPartition<K, V>(StreamPartitioner<K, V> given, Set<String> declared) implements StreamPartitioner<K, V> {
+    /** Returns the empty topic that lets the task of a pattern source start before any other topic matches. */
+    static String placeholderOf(SourceNode source) {
+        return PLACEHOLDER + source.name() + "__";
+    }
 
-@Deprecated 
-@Override
-public Optional<Set<Integer>> partitions(String topic, K key, V value, int numPartitions) { return partitions(topic, key, value, new RecordHeaders(), numPartitions); }
+    /** Redirects every chosen partition of an undeclared topic to its only one. */
+    private record AnyPartition<K, V>(StreamPartitioner<K, V> given, Set<String> declared)
+            implements StreamPartitioner<K, V> {
 
-@Override
-public Optional<Set<Integer>> partitions(String topic, K key, V value, Headers headers, int numPartitions) {
-Optional<Set<Integer>> chosen = given.partitions(topic, key, value, headers, numPartitions);
-return numPartitions > 1 || declared.contains(topic) ? chosen : chosen.map(AnyPartition::redirected); }
+        @Deprecated
+        @Override
+        public Optional<Set<Integer>> partitions(String topic, K key, V value, int numPartitions) {
+            return partitions(topic, key, value, new RecordHeaders(), numPartitions);
+        }
 
-/** Repeats partition 0, so that a multicast keeps all its copies. The sink only iterates over the result. */
-private static Set<Integer> redirected(Set<Integer> chosen) { return new AbstractSet<>() {
+        @Override
+        public Optional<Set<Integer>> partitions(String topic, K key, V value, Headers headers, int numPartitions) {
+            Optional<Set<Integer>> chosen = given.partitions(topic, key, value, headers, numPartitions);
+            return numPartitions > 1 || declared.contains(topic) ? chosen : chosen.map(AnyPartition::redirected);
+        }
 
-@Override
-public Iterator<Integer> iterator() { return chosen.stream().map(partition -> Math.min(partition, 0)).iterator(); }
+        /** Repeats partition 0, so that a multicast keeps all its copies. The sink only iterates over the result. */
+        private static Set<Integer> redirected(Set<Integer> chosen) {
+            return new AbstractSet<>() {
 
-@Override
-public int size() { return chosen.size(); } }; } } }
+                @Override
+                public Iterator<Integer> iterator() {
+                    return chosen.stream()
+                            .map(partition -> Math.min(partition, 0))
+                            .iterator();
+                }
+
+                @Override
+                public int size() {
+                    return chosen.size();
+                }
+            };
+        }
+    }
+}

@@ -23,10 +23,8 @@ private final Set<String> named;
                 .filter(SourceNode.class::isInstance)
                 .map(SourceNode.class::cast)
                 .toList();
-        named = topics(sources)
-                .filter(topic -> !topic.internal())
-                .map(TopicRef::name)
-                .collect(Collectors.toUnmodifiableSet());
+        Stream<String> placeholders = sources.stream().flatMap(source -> source.pattern().stream().flatMap(pattern -> Stream.of(DriverTopology.placeholderOf(source)).filter(pattern.asMatchPredicate())));
+named = Stream.concat(placeholders, topics(sources).filter(topic -> !topic.internal()).map(TopicRef::name)).collect(Collectors.toUnmodifiableSet());
         read = topics(sources).map(topic -> topic.resolve(applicationId)).collect(Collectors.toUnmodifiableSet());
         patterns = sources.stream()
                 .map(SourceNode::pattern)
