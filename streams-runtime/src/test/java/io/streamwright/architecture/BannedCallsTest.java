@@ -58,6 +58,9 @@ final class BannedCallsTest {
             // Exempt: implements {@code KStream.print}.
             .doNotHaveFullyQualifiedName("io.streamwright.kstream.Printed")
             .and()
+            // A command.
+            .doNotHaveFullyQualifiedName("io.streamwright.porting.PortSources")
+            .and()
             // Prints why an application failed if there is no logging backend.
             .doNotHaveFullyQualifiedName("io.streamwright.runtime.Lifecycle")
             .should()

@@ -30,6 +30,7 @@ final class PackageMap {
             topology      : PUBLIC
             placement     : PUBLIC
             json          :
+            porting       :
             dsl           : PUBLIC topology
 
             loop          :

@@ -119,8 +119,8 @@ final class MockProcessorContextTest {
         assertThat(first.cancelled()).isFalse();
         assertThat(second.getStartTime()).isEqualTo(Instant.ofEpochMilli(3));
         assertThat(second.cancelled()).isTrue();
-        assertThatThrownBy(() -> context.schedule(Duration.ZERO, PunctuationType.STREAM_TIME, time -> {}))
-                .isInstanceOf(IllegalArgumentException.class);
+        context.schedule(Duration.ZERO, PunctuationType.STREAM_TIME, time -> {});
+        assertThat(context.scheduledPunctuators()).hasSize(3);
     }
 
     @Test

@@ -177,7 +177,7 @@ final class RestoredByProcessorsTest extends GlobalStoresFixture {
             fails[0] = true;
             // when
             assertThatThrownBy(driver::restart)
-                    .hasMessageContainingAll("task 0_0 failed at topic=topic partition=0 offset=18 processor=source");
+                    .hasMessageContainingAll("task 0_0 failed at topic=topic partition=0 offset=9 processor=source");
             // then
             fails[0] = false;
             driver.advanceWallClockTime(Duration.ofSeconds(1));

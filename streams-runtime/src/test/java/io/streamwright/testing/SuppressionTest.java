@@ -346,8 +346,8 @@ final class SuppressionTest {
             driver.commit();
             pipe(driver, "c", "3", 30);
             driver.commit();
-            // then (each record of the input is a transaction, whose end has an offset as well)
-            assertThat(out(driver)).containsExactly("a=1 in-0 0@0", "b=2 in-0 2@1");
+            // then
+            assertThat(out(driver)).containsExactly("a=1 in-0 0@0", "b=2 in-0 1@1");
         }
     }
 

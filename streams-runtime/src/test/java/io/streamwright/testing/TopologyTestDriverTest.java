@@ -394,7 +394,7 @@ final class TopologyTestDriverTest {
     // ---- failures
 
     @Test
-    void exceptionOfTheTopology_surfaces_andItsRecordStaysAheadOfTheNext() {
+    void failedRecord_isRetriedByCommit() {
         // given
         List<String> seen = new ArrayList<>();
         StreamsBuilder builder = new StreamsBuilder();
@@ -414,7 +414,9 @@ final class TopologyTestDriverTest {
             assertThatThrownBy(() -> in.pipeInput("bad"))
                     .isInstanceOf(StreamsException.class)
                     .hasCause(new IllegalStateException("no bad ones"));
-            assertThatThrownBy(() -> in.pipeInput("b")).isInstanceOf(StreamsException.class);
+            assertThatThrownBy(driver::commit).isInstanceOf(StreamsException.class);
+            driver.commit();
+            in.pipeInput("b");
             in.pipeInput("c");
             // then
             assertThat(output(driver, "out").readValuesToList()).containsExactly("a", "bad", "b", "c");
@@ -424,7 +426,10 @@ final class TopologyTestDriverTest {
 
     @Test
     void topologyThatCannotRun_isRefusedByTheConstructor_andLeavesNothingBehind() throws Exception {
-        assertThatThrownBy(() -> driver(new Topology())).isInstanceOf(TopologyException.class);
+        var withoutSerdes = new Properties();
+        withoutSerdes.put("state.dir", directory.toString());
+        assertThatThrownBy(() -> new TopologyTestDriver(new Topology().addSource("source", "in"), withoutSerdes))
+                .isInstanceOf(TopologyException.class);
         assertThat(files()).isEmpty();
     }
 }
