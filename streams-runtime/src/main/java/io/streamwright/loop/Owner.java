@@ -50,4 +50,10 @@ public final class Owner {
         check();
         thread.set(null);
     }
+
+    /** Returns whether {@link #check} would throw. */
+    public boolean isAnotherThread() {
+        Thread owner = thread.get();
+        return owner != null && owner != Thread.currentThread();
+    }
 }

@@ -155,7 +155,11 @@ final class RecordPipeline implements TransactionParticipant {
      * that attempts are counted exactly and an abort points to the records of one transaction.
      */
     boolean mayOverlap() {
-        return !isFull() && !size.buffersOutput() && !search.isActive() && !faults.hasFailedSinceCommit();
+        return !isFull()
+                && !size.buffersOutput()
+                && !search.isActive()
+                && !faults.hasFailedSinceCommit()
+                && !context.stores().needsRebuild();
     }
 
     private boolean isHeldOutputFull() {

@@ -490,6 +490,11 @@ public final class TaskTransaction {
         }
         try {
             resolveUndecided(offsets);
+            if (stores.needsRebuild()) {
+                participant.closeProcessors();
+                stores.rebuild();
+            }
+
             stores.view().catchUpTo(positions(offsets));
             restore = RestoreProcess.start(resources.log(), stores, resources.restoreProgress());
             moveTo(RESTORING);
@@ -564,6 +569,11 @@ public final class TaskTransaction {
     }
 
     private void rewind(long nowMs) {
+        if (state != RESTORING && stores.needsRebuild()) {
+            // Custom stores cannot roll back. Opening rebuilds and restores them, with the same producer.
+            moveTo(REINITIALIZING);
+            return;
+        }
         moveTo(REWINDING);
         workSinceMs = NEVER;
         try {

@@ -9,6 +9,7 @@ import io.streamwright.state.QueryableStoreTypes;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.ReadOnlySessionStore;
 import io.streamwright.state.ReadOnlyWindowStore;
+import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StateStoreProvider;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.ValueTimestampHeaders;
@@ -30,9 +31,12 @@ final class LiveStores implements StateStoreProvider {
     @SuppressWarnings("unchecked") // The type accepted this store, so the view implements T.
     public <T> List<T> stores(String storeName, QueryableStoreType<T> type) {
         StateStore example = queries.example(storeName);
+        // A custom type expects the custom store itself.
+        boolean isCustom = !(queries.required(storeName).builder() instanceof SpecifiedStoreBuilder)
+                && type.getClass().getNestHost() != QueryableStoreTypes.class;
         return queries.views(storeName, wanted.partition(), wanted.staleStoresEnabled()).stream()
                 .map(view -> new StoreHandle(view, storeName, wanted.staleStoresEnabled()))
-                .map(handle -> (T) live(handle, example, type))
+                .map(handle -> isCustom ? handle.<T, T>ask(store -> store) : (T) live(handle, example, type))
                 .toList();
     }
 
