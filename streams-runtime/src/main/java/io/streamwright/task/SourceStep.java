@@ -4,6 +4,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
@@ -96,8 +97,9 @@ final class SourceStep extends GraphNode implements InputSource {
     }
 
     private void unreadable(TopicPartition partition, LogRecord record, InputFormat part, Exception error) {
+        FaultContext failed = task.faultContext(this);
         faults.unreadable(
-                task.faultContext(this),
+                failed.with(new HandlerContext(task, failed)),
                 consumerRecord(partition, record, record.key(), record.value(), new RecordHeaders(record.headers())),
                 part.mismatch(size(part.isKey() ? record.key() : record.value())),
                 error);

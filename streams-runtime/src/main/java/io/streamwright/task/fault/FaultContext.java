@@ -2,7 +2,9 @@ package io.streamwright.task.fault;
 
 import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.log.LogRecord;
+import io.streamwright.processor.ProcessorContext;
 import io.streamwright.processor.TaskId;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -26,8 +28,25 @@ public record FaultContext(
         String processor,
         long timestamp,
         @Nullable TopicPartition source,
-        @Nullable LogRecord raw)
+        @Nullable LogRecord raw,
+        Optional<ProcessorContext> processorContext)
         implements ErrorHandlerContext {
+
+    public FaultContext(
+            TaskId taskId,
+            String processorNodeId,
+            String processor,
+            long timestamp,
+            @Nullable TopicPartition source,
+            @Nullable LogRecord raw) {
+        this(taskId, processorNodeId, processor, timestamp, source, raw, Optional.empty());
+    }
+
+    /** Adds the context that deprecated deserialization handlers receive. */
+    public FaultContext with(ProcessorContext context) {
+        return new FaultContext(taskId, processorNodeId, processor, timestamp, source, raw, Optional.of(context));
+    }
+
     @Override
     public @Nullable String topic() {
         return source == null ? null : source.topic();
