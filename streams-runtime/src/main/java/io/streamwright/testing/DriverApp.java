@@ -1,9 +1,5 @@
 package io.streamwright.testing;
 
-import java.util.LinkedHashMap;
-import io.streamwright.task.TaskFailure;
-import org.apache.kafka.common.TopicPartition;
-import io.streamwright.transaction.TransactionFailedException;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
 import io.streamwright.Topology;
@@ -11,12 +7,16 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.processor.StateStore;
 import io.streamwright.runtime.SteppedApp;
 import io.streamwright.task.Task;
+import io.streamwright.task.TaskFailure;
+import io.streamwright.transaction.TransactionFailedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 
 /** Runs the test driver's application, with control over commits and crashes. Confined to the driver's thread. */
 final class DriverApp implements AutoCloseable {
@@ -29,22 +29,24 @@ final class DriverApp implements AutoCloseable {
     /** One idle turn is not enough: a log response wakes the reader, whose next poll then returns nothing. */
     private static final int IDLE_TURNS = 2;
 
-    private final InputTopics topics;
+    private final DriverTopics topics;
     private final DriverLog log;
     private final DriverClock clock;
     private final FaultyLog faults = new FaultyLog();
     private final SteppedApp app;
     private boolean byHand;
     private boolean crashed;
+    private boolean injectsFaults;
 
-/** Whether the last run ended with a failure of user code, rather than of the log. */
-private boolean userCodeFailed;
+    /** Whether the last run ended with a failure of user code, rather than of the log. */
+    private boolean userCodeFailed;
 
     private DriverApp(
-            Topology topology, DriverTopology adaptation,
+            Topology topology,
+            DriverTopology adaptation,
             StreamsConfig settings,
             Path stateDirectory,
-            InputTopics topics,
+            DriverTopics topics,
             DriverLog log,
             DriverClock clock) {
         this.topics = topics;
@@ -55,7 +57,12 @@ private boolean userCodeFailed;
 
     /** Creates an application with its own state directory, and starts it if its source topics exist. */
     static DriverApp open(
-            Topology topology, DriverTopology adaptation, StreamsConfig settings, InputTopics topics, DriverLog log, DriverClock clock) {
+            Topology topology,
+            DriverTopology adaptation,
+            StreamsConfig settings,
+            DriverTopics topics,
+            DriverLog log,
+            DriverClock clock) {
         Path directory = newDirectory(settings);
         DriverApp opened;
         try {
@@ -123,6 +130,7 @@ private boolean userCodeFailed;
     }
 
     FaultyLog faults() {
+        injectsFaults = true;
         return faults;
     }
 
@@ -215,19 +223,31 @@ private boolean userCodeFailed;
         }
     }
 
-    /** Drops the records on which tasks have failed. With manual commits they are retried instead. */
-void skipFailedRecords() {
-if (byHand || !userCodeFailed) { return; }
-userCodeFailed = false;
-for (Task task : app.tasks()) { if (task.isStarted() && !task.isRunning()) {
-Map<TopicPartition, Long> positions = new LinkedHashMap<>();
-task.inputs().queues().all().forEach(queue -> positions.put(queue.partition(), 0L));
-positions.putAll(task.committedOffsets());
-if (log.offsets().skipNext(positions)) {
-// The task may have fetched the record again since it rewound.
-task.inputs().queues().all().forEach(queue -> task.inputs().seek(queue, positions.getOrDefault(queue.partition(), 0L), queue.partitionTime())); } } } }
+    /** Drops the records on which tasks have failed. With manual commits or injected faults they are retried instead. */
+    void skipFailedRecords() {
+        if (byHand || injectsFaults || !userCodeFailed) {
+            return;
+        }
+        userCodeFailed = false;
+        for (Task task : app.tasks()) {
+            if (task.isStarted() && !task.isRunning()) {
+                Map<TopicPartition, Long> positions = new LinkedHashMap<>();
+                task.inputs().queues().all().forEach(queue -> positions.put(queue.partition(), 0L));
+                positions.putAll(task.committedOffsets());
+                if (log.offsets().skipNext(positions)) {
+                    // The task may have fetched the record again since it rewound.
+                    task.inputs()
+                            .queues()
+                            .all()
+                            .forEach(queue -> task.inputs()
+                                    .seek(queue, positions.getOrDefault(queue.partition(), 0L), queue.partitionTime()));
+                }
+            }
+        }
+    }
 
-private void run() { userCodeFailed = false;
+    private void run() {
+        userCodeFailed = false;
         log.step();
         int idleTurns = 0;
         for (int turn = 0; idleTurns < IDLE_TURNS; turn++) {
@@ -243,7 +263,9 @@ private void run() { userCodeFailed = false;
             }
         }
         app.takeFailure().ifPresent(failure -> {
-            userCodeFailed = failure instanceof TaskFailure && !(failure.getCause() instanceof TransactionFailedException); throw failure;
+            userCodeFailed =
+                    failure instanceof TaskFailure && !(failure.getCause() instanceof TransactionFailedException);
+            throw failure;
         });
     }
 

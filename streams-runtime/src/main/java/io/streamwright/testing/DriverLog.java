@@ -1,7 +1,5 @@
 package io.streamwright.testing;
 
-import java.util.HashMap;
-import java.util.function.Predicate;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
@@ -22,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,9 +51,12 @@ final class DriverLog implements AutoCloseable {
     private final TransactionalWriter writer;
     private final Map<String, Deque<ProducerRecord<byte[], byte[]>>> produced = new LinkedHashMap<>();
     private final Map<Place, Long> pipedTimestamps = new HashMap<>();
-private final InputOffsets offsets;
+    private final InputOffsets offsets;
+    private final DriverTopics known;
 
-    DriverLog(Clock clock, Predicate<String> isInput) { offsets = new InputOffsets(isInput);
+    DriverLog(Clock clock, DriverTopics known) {
+        this.known = known;
+        offsets = new InputOffsets(known::isRead);
         log = EmbeddedLog.byHand(new MemoryLogStorage(NAME), EmbeddedLogSettings.DEFAULT.with(LIMITS), clock);
         client = log.client();
         reader = client.openReader(ReaderOptions.DEFAULT);
@@ -62,10 +64,15 @@ private final InputOffsets offsets;
     }
 
     /** Returns a client for the application. */
-    LogClient newClient() { return new DriverLogClient(log.client(), this::offsets); }
+    LogClient newClient() {
+        return new DriverLogClient(log.client(), this::offsets, this::create);
+    }
 
-/** Returns the offsets of all input that is committed by now. */
-InputOffsets offsets() { takeOutputs(); return offsets; }
+    /** Returns the offsets of all input that is committed by now. */
+    InputOffsets offsets() {
+        takeOutputs();
+        return offsets;
+    }
 
     boolean hasTopic(String topic) {
         return client.topics().describe(topic).isPresent();
@@ -76,7 +83,16 @@ InputOffsets offsets() { takeOutputs(); return offsets; }
     }
 
     void create(String topic, int partitions) {
-        client.topics().create(new TopicSpec(topic, partitions, Map.of()));
+        create(new TopicSpec(topic, partitions, Map.of()));
+    }
+
+    /** Tests often use names that a broker would reject, such as an application id with spaces. */
+    private void create(TopicSpec topic) {
+        if (known.isKnown(topic.name())) {
+            log.createUnchecked(topic);
+        } else {
+            client.topics().create(topic);
+        }
     }
 
     /** Runs the log's timed work that is due. */
@@ -118,7 +134,9 @@ InputOffsets offsets() { takeOutputs(); return offsets; }
             for (FetchedRecords ofPartition : fetched) {
                 TopicPartition partition = ofPartition.partition();
                 for (LogRecord record : ofPartition.records()) {
-                    Long piped = pipedTimestamps.remove(new Place(partition, record.offset())); offsets.add(partition, record.offset(), piped == null ? record.timestamp() : piped); if (piped == null) {
+                    Long piped = pipedTimestamps.remove(new Place(partition, record.offset()));
+                    offsets.add(partition, record.offset(), piped == null ? record.timestamp() : piped);
+                    if (piped == null) {
                         take(partition, record);
                     }
                 }

@@ -1,126 +1,195 @@
 package io.streamwright.testing;
 
-import java.util.Collection;
-import java.time.Duration;
+import com.google.common.collect.Maps;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.GroupMembership;
-import java.util.List;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
-import java.util.Map;
 import io.streamwright.log.MemberOptions;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import java.util.Optional;
-import java.util.OptionalLong;
 import io.streamwright.log.ReaderOptions;
-import java.util.Set;
-import java.util.function.Supplier;
-import org.apache.kafka.common.TopicPartition;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
-import org.apache.kafka.common.Uuid;
 import io.streamwright.log.WriterOptions;
-import com.google.common.collect.Maps;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /** Shows the driver's log to the application with the offsets of {@link InputOffsets}, which are also the ones committed. */
 final class DriverLogClient implements LogClient {
 
-private final LogClient log;
-private final Supplier<InputOffsets> offsets;
+    private final LogClient log;
+    private final Supplier<InputOffsets> offsets;
+    private final Consumer<TopicSpec> createTopic;
 
-/** The supplier brings the offsets up to date with the log. */
-DriverLogClient(LogClient log, Supplier<InputOffsets> offsets) { this.log = log; this.offsets = offsets; }
+    /** The supplier brings the offsets up to date with the log. */
+    DriverLogClient(LogClient log, Supplier<InputOffsets> offsets, Consumer<TopicSpec> createTopic) {
+        this.createTopic = createTopic;
+        this.log = log;
+        this.offsets = offsets;
+    }
 
-@Override
-public LogTopics topics() { return new Topics(); }
+    @Override
+    public LogTopics topics() {
+        return new Topics();
+    }
 
-@Override
-public LogReader openReader(ReaderOptions options) { return new Reader(log.openReader(options)); }
+    @Override
+    public LogReader openReader(ReaderOptions options) {
+        return new Reader(log.openReader(options));
+    }
 
-@Override
-public TransactionalWriter openWriter(WriterOptions options) { return log.openWriter(options); }
+    @Override
+    public TransactionalWriter openWriter(WriterOptions options) {
+        return log.openWriter(options);
+    }
 
-@Override
-public GroupMembership join(MemberOptions options) { return log.join(options); }
+    @Override
+    public GroupMembership join(MemberOptions options) {
+        return log.join(options);
+    }
 
-@Override
-public void close() { log.close(); }
+    @Override
+    public void close() {
+        log.close();
+    }
 
-private final class Reader implements LogReader {
-private final LogReader reader;
+    private final class Reader implements LogReader {
+        private final LogReader reader;
 
-Reader(LogReader reader) { this.reader = reader; }
+        Reader(LogReader reader) {
+            this.reader = reader;
+        }
 
-@Override
-public List<FetchedRecords> poll(Duration timeout) { List<FetchedRecords> fetched = reader.poll(timeout); return fetched.isEmpty() ? fetched : fetched.stream().map(offsets.get()::fromLog).toList(); }
+        @Override
+        public List<FetchedRecords> poll(Duration timeout) {
+            List<FetchedRecords> fetched = reader.poll(timeout);
+            return fetched.isEmpty()
+                    ? fetched
+                    : fetched.stream().map(offsets.get()::fromLog).toList();
+        }
 
-@Override
-public void seek(TopicPartition partition, long offset) { reader.seek(partition, offsets.get().toLog(partition, offset)); }
+        @Override
+        public void seek(TopicPartition partition, long offset) {
+            reader.seek(partition, offsets.get().toLog(partition, offset));
+        }
 
-@Override
-public long position(TopicPartition partition) { return offsets.get().fromLog(partition, reader.position(partition)); }
+        @Override
+        public long position(TopicPartition partition) {
+            return offsets.get().fromLog(partition, reader.position(partition));
+        }
 
-@Override
-public void assign(Collection<TopicPartition> partitions) { reader.assign(partitions); }
+        @Override
+        public void assign(Collection<TopicPartition> partitions) {
+            reader.assign(partitions);
+        }
 
-@Override
-public Set<TopicPartition> assignment() { return reader.assignment(); }
+        @Override
+        public Set<TopicPartition> assignment() {
+            return reader.assignment();
+        }
 
-@Override
-public void pause(Collection<TopicPartition> partitions) { reader.pause(partitions); }
+        @Override
+        public void pause(Collection<TopicPartition> partitions) {
+            reader.pause(partitions);
+        }
 
-@Override
-public void resume(Collection<TopicPartition> partitions) { reader.resume(partitions); }
+        @Override
+        public void resume(Collection<TopicPartition> partitions) {
+            reader.resume(partitions);
+        }
 
-@Override
-public OptionalLong lag(TopicPartition partition) { return reader.lag(partition); }
+        @Override
+        public OptionalLong lag(TopicPartition partition) {
+            return reader.lag(partition);
+        }
 
-@Override
-public void wakeup() { reader.wakeup(); }
+        @Override
+        public void wakeup() {
+            reader.wakeup();
+        }
 
-@Override
-public void close() { reader.close(); }
+        @Override
+        public void close() {
+            reader.close();
+        }
+    }
+
+    private final class Topics implements LogTopics {
+        private final LogTopics topics = log.topics();
+
+        private Map<TopicPartition, Long> fromLog(Map<TopicPartition, Long> logOffsets) {
+            return Map.copyOf(Maps.transformEntries(logOffsets, offsets.get()::fromLog));
+        }
+
+        @Override
+        public Map<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions) {
+            return fromLog(topics.startOffsets(partitions));
+        }
+
+        @Override
+        public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
+            return fromLog(topics.stableOffsets(partitions));
+        }
+
+        @Override
+        public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+            return fromLog(topics.endOffsets(partitions));
+        }
+
+        @Override
+        public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
+            return fromLog(topics.offsetsAt(partitions, timestampMs));
+        }
+
+        @Override
+        public void deleteRecordsBefore(Map<TopicPartition, Long> ends) {
+            topics.deleteRecordsBefore(Map.copyOf(Maps.transformEntries(ends, offsets.get()::toLog)));
+        }
+
+        @Override
+        public Set<String> names() {
+            return topics.names();
+        }
+
+        @Override
+        public Optional<TopicSpec> describe(String topic) {
+            return topics.describe(topic);
+        }
+
+        @Override
+        public void create(TopicSpec spec) {
+            createTopic.accept(spec);
+        }
+
+        @Override
+        public boolean canDelete() {
+            return topics.canDelete();
+        }
+
+        @Override
+        public Map<String, Uuid> topicIds(Collection<String> names) {
+            return topics.topicIds(names);
+        }
+
+        @Override
+        public Map<TopicPartition, OffsetAndMetadata> committedOffsets(
+                String groupId, Collection<TopicPartition> partitions) {
+            return topics.committedOffsets(groupId, partitions);
+        }
+
+        @Override
+        public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
+            return topics.lastCommittedOffsets(groupId);
+        }
+    }
 }
-
-private final class Topics implements LogTopics {
-private final LogTopics topics = log.topics();
-
-private Map<TopicPartition, Long> fromLog(Map<TopicPartition, Long> logOffsets) { return Map.copyOf(Maps.transformEntries(logOffsets, offsets.get()::fromLog)); }
-
-@Override
-public Map<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions) { return fromLog(topics.startOffsets(partitions)); }
-
-@Override
-public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) { return fromLog(topics.stableOffsets(partitions)); }
-
-@Override
-public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) { return fromLog(topics.endOffsets(partitions)); }
-
-@Override
-public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) { return fromLog(topics.offsetsAt(partitions, timestampMs)); }
-
-@Override
-public void deleteRecordsBefore(Map<TopicPartition, Long> ends) { topics.deleteRecordsBefore(Map.copyOf(Maps.transformEntries(ends, offsets.get()::toLog))); }
-
-@Override
-public Set<String> names() { return topics.names(); }
-
-@Override
-public Optional<TopicSpec> describe(String topic) { return topics.describe(topic); }
-
-@Override
-public void create(TopicSpec spec) { topics.create(spec); }
-
-@Override
-public boolean canDelete() { return topics.canDelete(); }
-
-@Override
-public Map<String, Uuid> topicIds(Collection<String> names) { return topics.topicIds(names); }
-
-@Override
-public Map<TopicPartition, OffsetAndMetadata> committedOffsets(String groupId, Collection<TopicPartition> partitions) { return topics.committedOffsets(groupId, partitions); }
-
-@Override
-public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) { return topics.lastCommittedOffsets(groupId); }
-} }

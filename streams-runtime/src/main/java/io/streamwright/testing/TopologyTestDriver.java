@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import io.streamwright.RawSettings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.loop.Clock;
@@ -50,7 +51,7 @@ public class TopologyTestDriver implements Closeable {
     private final DriverClock clock;
     private final DriverLog log;
     private final DriverApp app;
-    private final InputTopics topics;
+    private final DriverTopics topics;
     private final DriverStores stores;
 
     /** Creates a driver with the default configuration, whose wall clock starts at the current time. */
@@ -89,12 +90,23 @@ public class TopologyTestDriver implements Closeable {
      * @throws io.streamwright.errors.StreamsException if a task fails to initialize
      */
     public TopologyTestDriver(
-            Topology topology, Properties config, Instant initialWallClockTime, Map<String, Integer> partitions) { this(topology, config, initialWallClockTime, partitions, false); }
+            Topology topology, Properties config, Instant initialWallClockTime, Map<String, Integer> partitions) {
+        this(topology, config, initialWallClockTime, partitions, false);
+    }
 
-private TopologyTestDriver(Topology topology, Properties config, @Nullable Instant initialWallClockTime, Map<String, Integer> partitions, boolean singlePartition) { var adaptation = new DriverTopology(Set.copyOf(partitions.keySet()), singlePartition);
+    private TopologyTestDriver(
+            Topology topology,
+            Properties config,
+            @Nullable Instant initialWallClockTime,
+            Map<String, Integer> partitions,
+            boolean singlePartition) {
+        var adaptation = new DriverTopology(Set.copyOf(partitions.keySet()), singlePartition);
         StreamsConfig settings = new StreamsConfig(completed(config));
-        clock = new DriverClock(initialWallClockTime == null ? Clock.system().nowMs() : initialWallClockTime.toEpochMilli());
-        topics = new InputTopics(adaptation.apply(topology.blueprint()), settings.getString(StreamsConfig.APPLICATION_ID_CONFIG)); log = new DriverLog(clock, topics::isRead);
+        clock = new DriverClock(
+                initialWallClockTime == null ? Clock.system().nowMs() : initialWallClockTime.toEpochMilli());
+        topics = new DriverTopics(
+                adaptation.apply(topology.blueprint()), settings.getString(StreamsConfig.APPLICATION_ID_CONFIG));
+        log = new DriverLog(clock, topics);
         try {
             partitions.forEach(log::create);
             topics.named().stream().filter(topic -> !log.hasTopic(topic)).forEach(topic -> log.create(topic, 1));
@@ -110,8 +122,7 @@ private TopologyTestDriver(Topology topology, Properties config, @Nullable Insta
         Properties completed = new Properties();
         completed.put(StreamsConfig.APPLICATION_ID_CONFIG, NAME);
         completed.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, "memory:" + NAME);
-        config.stringPropertyNames().forEach(name -> completed.put(name, config.getProperty(name)));
-        config.forEach(completed::put);
+        RawSettings.of(config).forEach(completed::put);
         return completed;
     }
 
@@ -162,7 +173,8 @@ private TopologyTestDriver(Topology topology, Properties config, @Nullable Insta
         if (!topics.isRead(topic)) {
             throw new IllegalArgumentException("Unknown topic: " + topic);
         }
-        app.skipFailedRecords(); if (!log.hasTopic(topic)) {
+        app.skipFailedRecords();
+        if (!log.hasTopic(topic)) {
             app.addTopic(topic);
         }
         int target = partition == null ? log.partitionOf(topic, key) : partition;
@@ -211,7 +223,8 @@ private TopologyTestDriver(Topology topology, Properties config, @Nullable Insta
         if (advance.isNegative()) {
             throw new IllegalArgumentException("the wall clock cannot go back: " + advance);
         }
-        app.skipFailedRecords(); clock.advance(advance.toMillis());
+        app.skipFailedRecords();
+        clock.advance(advance.toMillis());
         app.settle();
     }
 

@@ -1,8 +1,10 @@
 package io.streamwright.log.embedded;
 
 import io.streamwright.log.LogClient;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.log.embedded.cleaner.CleanerLimits;
 import io.streamwright.log.embedded.cleaner.LogCleaner;
+import io.streamwright.log.embedded.execution.CreateTopic;
 import io.streamwright.log.embedded.execution.LogLoop;
 import io.streamwright.log.embedded.execution.LogRequest;
 import io.streamwright.log.embedded.execution.OpenProbe;
@@ -186,5 +188,11 @@ public final class EmbeddedLog implements AutoCloseable {
                         + REPLY_TIMEOUT.toSeconds() + " s");
             }
         }
+    }
+
+    /** Creates a topic without validating its name, for the test driver. */
+    public void createUnchecked(TopicSpec spec) {
+        this.<@Nullable Void>call(
+                "topic " + spec.name() + " to be created", REPLY_TIMEOUT, reply -> new CreateTopic(spec, reply));
     }
 }

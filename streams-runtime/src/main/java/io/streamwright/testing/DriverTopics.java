@@ -1,6 +1,7 @@
 package io.streamwright.testing;
 
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.TopicRef;
 import java.util.List;
@@ -10,22 +11,36 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The source topics and patterns of a topology. */
-final class InputTopics {
+/** The topics and source patterns of a topology. */
+final class DriverTopics {
     private final String internalPrefix;
-private final Set<String> named;
+    private final Set<String> named;
     private final Set<String> read;
+    private final Set<String> written;
     private final List<Pattern> patterns;
 
-    InputTopics(Blueprint program, String applicationId) { internalPrefix = applicationId + "-";
+    DriverTopics(Blueprint program, String applicationId) {
+        internalPrefix = applicationId + "-";
         List<SourceNode> sources = Stream.concat(program.subTopologies().stream(), program.globals().stream())
                 .flatMap(part -> part.nodes().stream())
                 .filter(SourceNode.class::isInstance)
                 .map(SourceNode.class::cast)
                 .toList();
-        Stream<String> placeholders = sources.stream().flatMap(source -> source.pattern().stream().flatMap(pattern -> Stream.of(DriverTopology.placeholderOf(source)).filter(pattern.asMatchPredicate())));
-named = Stream.concat(placeholders, topics(sources).filter(topic -> !topic.internal()).map(TopicRef::name)).collect(Collectors.toUnmodifiableSet());
+        Stream<String> placeholders = sources.stream()
+                .flatMap(source -> source.pattern().stream()
+                        .flatMap(pattern ->
+                                Stream.of(DriverTopology.placeholderOf(source)).filter(pattern.asMatchPredicate())));
+        named = Stream.concat(
+                        placeholders,
+                        topics(sources).filter(topic -> !topic.internal()).map(TopicRef::name))
+                .collect(Collectors.toUnmodifiableSet());
         read = topics(sources).map(topic -> topic.resolve(applicationId)).collect(Collectors.toUnmodifiableSet());
+        written = program.subTopologies().stream()
+                .flatMap(part -> part.nodes().stream())
+                .flatMap(node -> node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed
+                        ? Stream.of(fixed.topic().name())
+                        : Stream.<String>empty())
+                .collect(Collectors.toUnmodifiableSet());
         patterns = sources.stream()
                 .map(SourceNode::pattern)
                 .flatMap(Optional::stream)
@@ -42,7 +57,10 @@ named = Stream.concat(placeholders, topics(sources).filter(topic -> !topic.inter
     }
 
     /** Returns whether the name is that of a source topic or matches a source pattern. */
-    boolean isRead(String topic) { if (topic.startsWith(internalPrefix) && topic.endsWith("-changelog")) { return read.contains(topic); }
+    boolean isRead(String topic) {
+        if (topic.startsWith(internalPrefix) && topic.endsWith("-changelog")) {
+            return read.contains(topic);
+        }
         return read.contains(topic)
                 || patterns.stream().anyMatch(pattern -> pattern.matcher(topic).matches());
     }
@@ -52,5 +70,10 @@ named = Stream.concat(placeholders, topics(sources).filter(topic -> !topic.inter
         return patterns.stream()
                 .allMatch(pattern -> existing.stream()
                         .anyMatch(topic -> pattern.matcher(topic).matches()));
+    }
+
+    /** Returns whether the topology names a topic, rather than computing it from a record. */
+    boolean isKnown(String topic) {
+        return isRead(topic) || written.contains(topic) || topic.startsWith(internalPrefix);
     }
 }
