@@ -21,6 +21,7 @@ final class ProcessorStep extends GraphNode {
     private final ProcessorNode definition;
     private final NodeContext context;
     private final RecordFaults faults;
+    private final boolean followsSource;
     private @Nullable Running running;
 
     ProcessorStep(
@@ -28,6 +29,8 @@ final class ProcessorStep extends GraphNode {
         super(definition.name(), task.clocks().node(definition.name()));
         this.definition = definition;
         this.faults = faults;
+        this.followsSource =
+                definition.parents().stream().map(earlierNodes::get).anyMatch(SourceStep.class::isInstance);
         this.context = new NodeContext(task, this, faults, definition.stores(), earlierNodes);
     }
 
@@ -58,6 +61,9 @@ final class ProcessorStep extends GraphNode {
         try {
             current.process(record);
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
+            if (followsSource && e instanceof ClassCastException) {
+                faults.wrongSourceType(context.task().faultContext(this), record, e);
+            }
             faults.unprocessed(context.task().faultContext(this), record, e);
             // The exception may have come from a descendant, so move the cursor back to this node.
             context.task().cursor().moveTo(this);

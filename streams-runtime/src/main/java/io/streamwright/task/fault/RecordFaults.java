@@ -143,10 +143,13 @@ public final class RecordFaults {
         if (Causes.of(error).anyMatch(ProcessorStateException.class::isInstance)) {
             throw fail(FaultKind.PROCESSING, at, "its store is broken (" + error + ")", error, List.of());
         }
-        if (record != null && error instanceof ClassCastException) {
-            throw fail(FaultKind.PROCESSING, at, wrongClass(record, error), error, List.of());
-        }
         askProcessingHandler(at, record, error);
+    }
+
+    /** Fails the task for a failed cast directly after a source, where a wrong serde makes every record fail. */
+    public void wrongSourceType(FaultContext at, Record<?, ?> record, Exception error) {
+        check();
+        throw fail(FaultKind.PROCESSING, at, wrongClass(record, error), error, List.of());
     }
 
     /**
