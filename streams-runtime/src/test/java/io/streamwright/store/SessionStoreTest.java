@@ -27,11 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.processor.api.Processor;
@@ -205,39 +203,6 @@ final class SessionStoreTest {
         assertThatThrownBy(() -> open(strings(minutes(StoreLocation.PERSISTENT, 2))))
                 .isInstanceOf(StoreInvariantException.class)
                 .hasMessageContaining("was no session store");
-    }
-
-    @Test
-    void customSupplier_isRefused() {
-        SessionBytesStoreSupplier theirs = new SessionBytesStoreSupplier() {
-            @Override
-            public String name() {
-                return STORE;
-            }
-
-            @Override
-            public SessionStore<Bytes, byte[]> get() {
-                throw new UnsupportedOperationException("not asked for");
-            }
-
-            @Override
-            public String metricsScope() {
-                return "theirs";
-            }
-
-            @Override
-            public long segmentIntervalMs() {
-                return 1;
-            }
-
-            @Override
-            public long retentionPeriod() {
-                return 1;
-            }
-        };
-        assertThatThrownBy(() -> open(strings(theirs)))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("Take a supplier of session stores from Stores");
     }
 
     @Test

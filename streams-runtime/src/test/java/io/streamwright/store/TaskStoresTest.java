@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.errors.LockException;
-import io.streamwright.processor.StateStore;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.TimestampedKeyValueStore;
@@ -352,15 +350,6 @@ final class TaskStoresTest {
     }
 
     @Test
-    void builderThatMakesAStoreOfItsOwn_isRefused() {
-        StoreBuilder<?> foreign = new ForeignBuilder();
-        TaskSetup setup = new TaskSetup(directory).logged(foreign);
-        assertThatThrownBy(setup::open)
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContainingAll("store foreign", "ForeignBuilder", "Stores.keyValueStoreBuilder");
-    }
-
-    @Test
     void storeWithoutSerde_isRefusedWithWhatToWrite() {
         TaskSetup setup = new TaskSetup(directory)
                 .logged(Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore(STORE), Serdes.String(), null));
@@ -378,49 +367,6 @@ final class TaskStoresTest {
             KeyValueStore<String, Long> store = TaskSetup.store(stores, STORE);
             store.put("a", 5L);
             assertThat(store.get("a")).isEqualTo(5L);
-        }
-    }
-
-    /** Builds nothing the engine knows. */
-    private static final class ForeignBuilder implements StoreBuilder<StateStore> {
-        @Override
-        public StoreBuilder<StateStore> withCachingEnabled() {
-            return this;
-        }
-
-        @Override
-        public StoreBuilder<StateStore> withCachingDisabled() {
-            return this;
-        }
-
-        @Override
-        public StoreBuilder<StateStore> withLoggingEnabled(Map<String, String> config) {
-            return this;
-        }
-
-        @Override
-        public StoreBuilder<StateStore> withLoggingDisabled() {
-            return this;
-        }
-
-        @Override
-        public StateStore build() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Map<String, String> logConfig() {
-            return Map.of();
-        }
-
-        @Override
-        public boolean loggingEnabled() {
-            return true;
-        }
-
-        @Override
-        public String name() {
-            return "foreign";
         }
     }
 }

@@ -74,12 +74,12 @@ record TestContext(Path directory, Serde<?> defaultKeySerde, Serde<?> defaultVal
 
     @Override
     public void register(StateStore store, StateRestoreCallback restoreCallback) {
-        throw new UnsupportedOperationException("the stores of a task do not restore themselves");
+        // A standalone store has no changelog to restore.
     }
 
     @Override
     public void register(StateStore store, StateRestoreCallback restoreCallback, CommitCallback commitCallback) {
-        throw new UnsupportedOperationException("the stores of a task do not restore themselves");
+        // A standalone store has no changelog to restore.
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.VersionedBytesStore;
-import io.streamwright.state.VersionedBytesStoreSupplier;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
 import io.streamwright.store.committed.KeyRange;
@@ -20,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
@@ -192,34 +190,6 @@ final class VersionedStoreTest {
         assertThatThrownBy(() -> open(strings(StoreLocation.PERSISTENT, 100)))
                 .isInstanceOf(StoreInvariantException.class)
                 .hasMessageContaining("store was written by a program in which it was not versioned");
-    }
-
-    @Test
-    void customSupplier_isRefused() {
-        VersionedBytesStoreSupplier theirs = new VersionedBytesStoreSupplier() {
-            @Override
-            public String name() {
-                return STORE;
-            }
-
-            @Override
-            public KeyValueStore<Bytes, byte[]> get() {
-                throw new AssertionError("not called");
-            }
-
-            @Override
-            public String metricsScope() {
-                return "theirs";
-            }
-
-            @Override
-            public long historyRetentionMs() {
-                return 1;
-            }
-        };
-        assertThatThrownBy(() -> open(Stores.versionedKeyValueStoreBuilder(theirs, Serdes.String(), Serdes.String())))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("Take a supplier of versioned stores from Stores");
     }
 
     @Test

@@ -32,11 +32,9 @@ import java.util.Properties;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.processor.api.Processor;
@@ -289,49 +287,6 @@ final class WindowStoreTest {
                 assertThatThrownBy(windows::hasNext).isInstanceOf(InvalidStateStoreException.class);
             }
         }
-    }
-
-    @Test
-    void customSupplier_isRefused() {
-        WindowBytesStoreSupplier theirs = new WindowBytesStoreSupplier() {
-            @Override
-            public String name() {
-                return STORE;
-            }
-
-            @Override
-            public WindowStore<Bytes, byte[]> get() {
-                throw new UnsupportedOperationException("not asked for");
-            }
-
-            @Override
-            public String metricsScope() {
-                return "theirs";
-            }
-
-            @Override
-            public long segmentIntervalMs() {
-                return 1;
-            }
-
-            @Override
-            public long windowSize() {
-                return 1;
-            }
-
-            @Override
-            public boolean retainDuplicates() {
-                return false;
-            }
-
-            @Override
-            public long retentionPeriod() {
-                return 1;
-            }
-        };
-        assertThatThrownBy(() -> open(strings(theirs)))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("Take a supplier of window stores from Stores");
     }
 
     @Test

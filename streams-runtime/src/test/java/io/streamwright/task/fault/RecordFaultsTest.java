@@ -191,7 +191,8 @@ class RecordFaultsTest {
     void wrongClassOfARecord_failsWithoutAskingTheHandler() {
         RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.resume());
 
-        assertThat(failureOf(() -> faults.unprocessed(AT, new Record<>("k", 1L, 0), new ClassCastException("cast"))))
+        assertThat(failureOf(
+                        () -> faults.wrongSourceType(AT, new Record<>("k", 1L, 0), new ClassCastException("cast"))))
                 .hasMessageContaining("cast")
                 .hasMessageContaining("key of type java.lang.String")
                 .hasMessageContaining("value of type java.lang.Long");
