@@ -77,8 +77,10 @@ final class CommitBatcher implements AutoCloseable {
             committed += pending.size();
             onCommit.accept(committed);
         } catch (KafkaException failure) {
+            // TopicWriter attaches the failure of its abort, without which the outcome is not certain.
+            String outcome = failure.getSuppressed().length == 0 ? " failed" : " may or may not have committed";
             throw new KafkaException(
-                    "the transaction of records " + (committed + 1) + " to " + (committed + pending.size()) + " failed",
+                    "the transaction of records " + (committed + 1) + " to " + (committed + pending.size()) + outcome,
                     failure);
         } finally {
             pending.clear();

@@ -66,6 +66,9 @@ final class CommandsTest {
         return Stream.of(
                 Arguments.of("", "\uFEFFwörld\r\n\n@b ${c} %s", "wörld\n\n@b ${c} %s\n"),
                 Arguments.of("", "", ""),
+                Arguments.of("--format jsonl --value p", "{\"p\":100.0}", "100.0\n"),
+                Arguments.of("--format csv", "a;b, c\nx;1,5", "{\"a\":\"x\",\"b, c\":\"1,5\"}\n"),
+                Arguments.of("--format csv --value a", "a\n\" x\"", " x\n"),
                 Arguments.of("--key-separator \\t --value-type long", "a\t7\nb\t-1\n", "a\t7\nb\t-1\n"),
                 Arguments.of("--format jsonl --key /u/id", "{\"u\": {\"id\": 1}}\n\n", "1\t{\"u\": {\"id\": 1}}\n"),
                 Arguments.of("--format jsonl --key k --value v", "{\"k\":\"a\",\"v\":null}", "a\tnull\n"),
@@ -88,6 +91,7 @@ final class CommandsTest {
                 Arguments.of("f.csv", "a,b\n\"1\n\",2\n\n3\n", "f.csv:5: expected 2 columns, found 1"),
                 Arguments.of("f.csv", "a,b\n1,2\n\"3,4\n5,6\n", "f.csv:3: a quoted field is not closed"),
                 Arguments.of("f.csv", "a,a\n1,2\n", "f.csv:1: the header has column a twice"),
+                Arguments.of("f.csv", "Report,\na,b\n", "f.csv:1: this looks like a title"),
                 Arguments.of("f.jsonl", "{}\n{} {}\n", "f.jsonl:2: expected one JSON value per line"),
                 Arguments.of("f.txt", "one\nwörld\n", "f.txt:2: the text is not valid UTF-8"));
     }

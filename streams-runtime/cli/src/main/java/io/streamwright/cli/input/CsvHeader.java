@@ -16,7 +16,9 @@ import org.apache.commons.csv.CSVRecord;
 
 /** The delimiter and column names of a CSV file. Names match regardless of case, blanks and punctuation. Immutable. */
 public final class CsvHeader {
-    private static final List<Character> DELIMITERS = List.of(',', ';', '\t', '|');
+    /** In order of preference: a comma is the most likely to be part of a name. */
+    private static final List<Character> DELIMITERS = List.of('\t', ';', '|', ',');
+
     private static final Pattern IGNORED_IN_NAMES = Pattern.compile("[^\\p{L}\\p{N}]");
     private static final CSVFormat COMMA = format(',');
 
@@ -108,10 +110,15 @@ public final class CsvHeader {
 
     /** A row whose cells can be read by column name. */
     public record Row(CsvHeader header, List<String> cells) {
-        /** Returns a cell without surrounding blanks; empty if there is no such column. */
-        public String get(String column) {
+        /** Returns a cell; empty if there is no such column. */
+        public String cell(String column) {
             int index = header.indexOf(column);
-            return index < 0 ? "" : CharMatcher.whitespace().trimFrom(cells.get(index));
+            return index < 0 ? "" : cells.get(index);
+        }
+
+        /** Like {@link #cell}, without surrounding blanks even if they were quoted. */
+        public String get(String column) {
+            return CharMatcher.whitespace().trimFrom(cell(column));
         }
 
         /** Like {@link #get}, but throws {@link IllegalArgumentException} for an empty cell. */

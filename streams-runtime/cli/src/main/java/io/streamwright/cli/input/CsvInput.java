@@ -71,10 +71,13 @@ public final class CsvInput {
                 throw text.error(BAD_QUOTES);
             }
             CsvHeader header = parsed.orElse(CsvHeader.of(line));
-            if (isBlank(header.names())
-                    || isPaddedTitle(header.names())
-                    || EXCEL_DELIMITER.matcher(line).matches()) {
+            if (isBlank(header.names()) || EXCEL_DELIMITER.matcher(line).matches()) {
+
                 continue;
+            }
+            if (required.isEmpty() && isPaddedTitle(header.names())) {
+                throw text.error(
+                        "this looks like a title, not a header; skip it with --skip-lines " + text.lineNumber());
             }
             List<String> missing = header.missing(required);
             if (missing.isEmpty()) {
@@ -95,7 +98,7 @@ public final class CsvInput {
 
     /** A spreadsheet saves a title with an empty cell for each further column. */
     private static boolean isPaddedTitle(List<String> cells) {
-        return cells.size() > 2 && isBlank(cells.subList(1, cells.size()));
+        return cells.size() > 1 && isBlank(cells.subList(1, cells.size()));
     }
 
     private static boolean isBlank(List<String> cells) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Preconditions;
 import com.google.common.primitives.Longs;
@@ -27,7 +28,8 @@ import picocli.CommandLine.Option;
 /** The options of {@code produce} that turn text into records. */
 public final class RecordParser {
     private static final ObjectMapper JSON = new ObjectMapper()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
     @Option(
             names = "--format",
@@ -91,7 +93,7 @@ public final class RecordParser {
                     text,
                     fields(),
                     delimiter.map(given -> withTabs(given).charAt(0)),
-                    row -> consumer.accept(ofFields(row::get, () -> toJson(row))));
+                    row -> consumer.accept(ofFields(row::cell, () -> toJson(row))));
             return;
         }
         try {
