@@ -86,6 +86,26 @@ final class ChangingOwnerTest {
     }
 
     @Test
+    void directoryReplacedUnderItsOwner_nothingIsAcknowledged_andTheNewFilesStay() throws IOException {
+        directory = directory.resolve("data");
+        Path socket = directory.resolve("socket/log.sock");
+        try (LogClient tool = tool()) {
+            TopicWriter<String, String> writer = writer(tool, "w");
+            TopicReader<String, String> reader = reader(tool);
+            writer.write(null, "lost");
+
+            Files.move(directory, directory.resolveSibling("old"));
+            Files.createDirectories(socket.getParent());
+            Files.createFile(socket);
+            Files.createFile(directory.resolve("in-use.lock"));
+
+            assertThatThrownBy(writer::commit).hasMessageContaining("deleted or replaced");
+            assertThatThrownBy(() -> reader.poll(Duration.ZERO)).hasMessageContaining("deleted or replaced");
+        }
+        assertThat(socket).exists();
+    }
+
+    @Test
     void secondApplication_isRefused() {
         try (LogClient application = application();
                 LogClient tool = tool()) {

@@ -7,9 +7,12 @@ import io.streamwright.log.embedded.socket.ServedLog;
 import io.streamwright.log.embedded.socket.Session;
 import io.streamwright.log.embedded.socket.SocketFile;
 import io.streamwright.log.embedded.socket.SocketServer;
+import io.streamwright.log.embedded.storage.DirectoryLock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +25,7 @@ final class Ownership implements AutoCloseable {
     private final SocketFile socket;
     private final ServedLog log;
     private final Runnable handOver;
+    private final Optional<Object> lockKey;
     private final Gate requests = new Gate();
     private final Gate transactions = new Gate();
     private final Optional<SocketServer> server;
@@ -30,6 +34,7 @@ final class Ownership implements AutoCloseable {
         this.socket = socket;
         this.log = log;
         this.handOver = handOver;
+        this.lockKey = DirectoryLock.fileKey(socket.logDirectory());
         this.server = listen();
     }
 
@@ -49,9 +54,17 @@ final class Ownership implements AutoCloseable {
         return log;
     }
 
-    /** Returns the gate for transactions that write directly to the log, which a change of owner would abort. */
+    /** Returns the gate for direct transactions and backups, which a change of owner would abort. */
     Gate transactions() {
         return transactions;
+    }
+
+    /** A user who has stopped the application may delete its directory, unaware that a client has taken over. */
+    void checkDirectory() {
+        if (!DirectoryLock.fileKey(socket.logDirectory()).equals(lockKey)) {
+            throw new InvalidConfigurationException("the log in " + socket.logDirectory()
+                    + " was deleted or replaced while in use; restart this client");
+        }
     }
 
     Connection connect() {
@@ -67,6 +80,14 @@ final class Ownership implements AutoCloseable {
             LOG.warn("closing the log in {} while a request is still running", socket.logDirectory());
         }
         server.ifPresent(SocketServer::close);
+        if (DirectoryLock.fileKey(socket.logDirectory())
+                .filter(key -> !lockKey.equals(Optional.of(key)))
+                .isPresent()) {
+            // Closing creates and deletes files by path, and would damage the new log.
+            LOG.warn("abandoning the log in {}, because another has replaced it", socket.logDirectory());
+            return;
+        }
+        server.ifPresent(SocketServer::deleteSocket);
         log.close();
     }
 
@@ -78,13 +99,19 @@ final class Ownership implements AutoCloseable {
             if (request == Request.HAND_OVER) {
                 return request.execute(session, argument); // outside the gate, which it drains
             }
-            if (!requests.enter()) {
+            checkDirectory();
+            Supplier<R> call = () -> within(requests, () -> request.execute(session, argument));
+            return request == Request.BACKUP ? within(transactions, call) : call.get();
+        }
+
+        private <R> R within(Gate gate, Supplier<R> call) {
+            if (!gate.enter()) {
                 throw new ConnectionLostException(socket.logDirectory(), false, null);
             }
             try {
-                return request.execute(session, argument);
+                return call.get();
             } finally {
-                requests.leave();
+                gate.leave();
             }
         }
 

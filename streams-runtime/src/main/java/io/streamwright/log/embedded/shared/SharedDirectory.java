@@ -164,7 +164,7 @@ public final class SharedDirectory implements AutoCloseable {
             throw refusal("runs an application on it. Stop that process, or choose another directory");
         }
         if (ownership != null && !ownership.transactions().drain(HAND_OVER_TIMEOUT)) {
-            throw refusal("has an open transaction. Try again when it has committed");
+            throw refusal("is in a transaction or backup. Try again when that has finished");
         }
         LOG.info("handing the log in {} over to an application in another process", directory);
         release();

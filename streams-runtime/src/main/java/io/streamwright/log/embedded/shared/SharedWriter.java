@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedWriter implements TransactionalWriter {
     private final SpoolingWriter spooling;
-    private final Optional<Gate> transactions;
+    private final Optional<Ownership> ownership;
     private final Consumer<TransactionalWriter> onClose;
 
     // Atomic: the log's thread clears it when the transaction ends.
@@ -36,7 +37,7 @@ final class SharedWriter implements TransactionalWriter {
             SpoolingWriter spooling,
             Consumer<TransactionalWriter> onClose) {
         this.spooling = spooling;
-        this.transactions = ownership.map(Ownership::transactions);
+        this.ownership = ownership;
         this.onClose = onClose;
         this.delegate = ownership
                 .map(owned -> owned.log().writer(spooling.transactionalId(), producer))
@@ -54,7 +55,7 @@ final class SharedWriter implements TransactionalWriter {
         if (delegate == spooling) {
             return;
         }
-        if (transactions.orElseThrow().enter()) {
+        if (ownership.orElseThrow().transactions().enter()) {
             inGate.set(true);
         } else {
             delegate.close();
@@ -80,6 +81,13 @@ final class SharedWriter implements TransactionalWriter {
 
     @Override
     public CompletableFuture<CommitResult> commit() {
+        if (delegate != spooling) {
+            try {
+                ownership.orElseThrow().checkDirectory();
+            } catch (InvalidConfigurationException replaced) {
+                return CompletableFuture.failedFuture(replaced);
+            }
+        }
         return leavingGate(delegate.commit());
     }
 
@@ -104,7 +112,7 @@ final class SharedWriter implements TransactionalWriter {
 
     private void leaveGate() {
         if (inGate.getAndSet(false)) {
-            transactions.orElseThrow().leave();
+            ownership.orElseThrow().transactions().leave();
         }
     }
 

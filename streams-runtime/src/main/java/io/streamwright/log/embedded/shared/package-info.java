@@ -2,8 +2,8 @@
  * Internal: shares a log directory between local processes. One process owns it and serves the others; clients follow when the
  * owner changes.
  *
- * <p>Runs on the callers' threads. Uses {@code log}, {@code loop}, {@code socket}, {@code protocol} and the lock's
- * exception from {@code storage}.
+ * <p>Runs on the callers' threads. Uses {@code log}, {@code loop}, {@code socket}, {@code protocol} and the directory
+ * lock from {@code storage}.
  */
 @NullMarked
 package io.streamwright.log.embedded.shared;

@@ -93,6 +93,10 @@ public final class SocketServer implements AutoCloseable {
         stopListening();
         quota.close();
         threads.close();
+    }
+
+    /** Deletes the socket file. The caller must still hold the directory's lock. */
+    public void deleteSocket() {
         FrameChannel.closeOrWarn(socket::delete);
     }
 

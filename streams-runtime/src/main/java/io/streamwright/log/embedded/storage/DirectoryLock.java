@@ -4,6 +4,8 @@ import io.streamwright.lock.ProcessLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owner: the storage that took it.
  */
-final class DirectoryLock implements AutoCloseable {
+public final class DirectoryLock implements AutoCloseable {
     private static final String FILE_NAME = "in-use.lock";
 
     private final ProcessLock lock;
@@ -36,6 +38,16 @@ final class DirectoryLock implements AutoCloseable {
                     "cannot be written (" + cause.getClass().getSimpleName() + ": " + cause.getMessage()
                             + "); make it writable for this user or choose another",
                     cause);
+        }
+    }
+
+    /** Identifies the lock file now at a directory's path; empty if there is none, or the file system has no file keys. */
+    public static Optional<Object> fileKey(Path directory) {
+        try {
+            return Optional.ofNullable(Files.readAttributes(directory.resolve(FILE_NAME), BasicFileAttributes.class)
+                    .fileKey());
+        } catch (IOException unreachable) {
+            return Optional.empty();
         }
     }
 
