@@ -15,6 +15,7 @@
 
     <properties>
         <module.name>io.streamwright</module.name>
+        <forkCount>2</forkCount>
     </properties>
 
     <dependencies>
@@ -78,7 +79,7 @@
                     </sourceFileIncludes>
                 </configuration>
             </plugin>
-            <!-- The programs that run here and in Kafka Streams: the runtime's tests run them on the engine. -->
+            <!-- The fixtures of the differential tests, which the runtime's tests use too. -->
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
@@ -144,6 +145,14 @@
                         </configuration>
                     </execution>
                 </executions>
+            </plugin>
+            <plugin>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <systemPropertyVariables>
+                        <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
+                    </systemPropertyVariables>
+                </configuration>
             </plugin>
         </plugins>
     </build>

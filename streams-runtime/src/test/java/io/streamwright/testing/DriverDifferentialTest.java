@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -72,7 +74,10 @@ final class DriverDifferentialTest {
     private static final Set<String> RETAINING_WINDOWS =
             Set.of("joined sliding windows", "joined sessions", "suppressed join of windows");
 
-    @TempDir(factory = InMemoryTempDir.class)
+    /** The results of Kafka Streams with caching off, by topology. Two tests compare with them. */
+private static final Map<String, Seen> UNCACHED_RESULTS = new HashMap<>();
+
+@TempDir(factory = InMemoryTempDir.class)
     private Path directory;
 
     static Stream<String> topologies() {
@@ -87,7 +92,7 @@ final class DriverDifferentialTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("topologiesWithoutCaching")
     void topologyWithoutCaching_behavesAsInKafkaStreams(String topology) {
-        compare(topology, "0", "none");
+        compareWithUncached(new DriverComparison(topology, directory, "0", "none"), topology);
     }
 
     /**
@@ -143,7 +148,7 @@ final class DriverDifferentialTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("topologiesWithChangelogs")
     void evictionAndACrashBeforeWriteBehind_changeNothing(String topology) {
-        compare(new DriverComparison(topology, directory, "0", "none").withEvictionAndCrash(), topology);
+        compareWithUncached(new DriverComparison(topology, directory, "0", "none").withEvictionAndCrash(), topology);
     }
 
     static Stream<String> streamJoins() {
@@ -156,17 +161,19 @@ final class DriverDifferentialTest {
         compare(topology, "0", "all");
     }
 
-    private void compare(String topology, String cacheBytes, String optimization) {
+    private static void compareWithUncached(DriverComparison comparison, String topology) {
+compare(comparison, topology, UNCACHED_RESULTS.computeIfAbsent(topology, name -> comparison.theirs(input(name)))); }
+
+private void compare(String topology, String cacheBytes, String optimization) {
         compare(new DriverComparison(topology, directory, cacheBytes, optimization), topology);
     }
 
     private static void compare(DriverComparison comparison, String topology) {
-        // given
-        List<ProducerRecord<String, String>> input = input(topology);
-        Seen expected = comparison.theirs(input);
-        // when
-        Seen seen = comparison.ours(input);
-        // then
+        compare(comparison, topology, comparison.theirs(input(topology))); }
+
+private static void compare(DriverComparison comparison, String topology, Seen expected) {
+Seen seen = comparison.ours(input(topology));
+
         if (topology.equals("versioned table joins in stores")) {
             // An update that reaches both sides of a join has its result twice in Kafka Streams.
             expected.records.compute(

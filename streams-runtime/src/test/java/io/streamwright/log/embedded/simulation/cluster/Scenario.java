@@ -50,7 +50,8 @@ public final class Scenario {
         return scenario;
     }
 
-    private boolean isLed() {
+    /** Returns whether every shard has a leader. */
+    public boolean isLed() {
         return world.layout().shardOf().keySet().stream()
                         .allMatch(participant -> leaderOf(participant).isPresent())
                 && world.coordinatorInOffice() != null;

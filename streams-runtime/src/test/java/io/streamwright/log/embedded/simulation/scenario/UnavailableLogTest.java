@@ -69,12 +69,12 @@ class UnavailableLogTest {
         scenario.coordinatorDiskFails(true);
         // when
         while (inits.count < 5_000) {
-            for (int i = 0; i < 50; i++) {
+            scenario.runUntil(scenario::isLed); // each failed write ends the leadership
+            for (int i = 0; i < 200; i++) {
                 client.askToOpen();
             }
-            scenario.pass(10);
+            scenario.pass(1_000); // until the disk has failed all of these writes
         }
-        scenario.pass(1_000);
         // then
         assertThat(scenario.known("id").producer()).isEqualTo(before);
         scenario.coordinatorDiskFails(false);
