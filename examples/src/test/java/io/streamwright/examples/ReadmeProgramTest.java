@@ -33,7 +33,7 @@ final class ReadmeProgramTest {
     Path directory;
 
     @Test
-    void programOfTheReadme_countsTheWordsOfItsExample() throws Exception {
+    void readmeApplication_countsTheWordsOfItsExample() throws Exception {
         // given
         compile(JAVA_BLOCK
                 .matcher(Files.readString(README, UTF_8))

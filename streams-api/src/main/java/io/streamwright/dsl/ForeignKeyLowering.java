@@ -78,7 +78,7 @@ final class ForeignKeyLowering {
     /** Adds the nodes in the same order as Kafka Streams, since the order determines sub-topology numbers. */
     void lower() {
         addRegistration();
-        addAnswering();
+        addResponder();
         addResponse();
     }
 
@@ -103,8 +103,8 @@ final class ForeignKeyLowering {
         copartition(names.source(), node.right());
     }
 
-    private void addAnswering() {
-        ForeignKeyJoin.Answering names = node.names().answering();
+    private void addResponder() {
+        ForeignKeyJoin.Responder names = node.names().responder();
         List<StoreBuilder<?>> subscriptions = List.of(DefaultedStoreBuilder.of(
                 null,
                 DslStoreFormat.TIMESTAMPED,
@@ -132,19 +132,19 @@ final class ForeignKeyLowering {
     private void addResponse() {
         ForeignKeyJoin.Registration registration = node.names().registration();
         ForeignKeyJoin.Response names = node.names().response();
-        ForeignKeyJoin.Answering answering = node.names().answering();
+        ForeignKeyJoin.Responder responder = node.names().responder();
         Relation relation = node.relation();
         TopicRef topic = addTopic(names.topic());
         Serde<?> keys = serdes.primaryKey();
         Serde<?> values = relation.rightSerdes().value();
         graph.addSink(new SinkNode(
                 names.sink(),
-                List.of(answering.one(), answering.all()),
+                List.of(responder.one(), responder.all()),
                 new SinkNode.FixedTopic(topic),
                 keys == null ? null : keys.serializer(),
-                answerSerializer(values),
+                responseSerializer(values),
                 TopicPartitioners.ofAnswers(node.options().partitioner())));
-        addSource(names.source(), topic, keys, answerDeserializer(values));
+        addSource(names.source(), topic, keys, responseDeserializer(values));
         copartition(names.source(), node.left());
         graph.addProcessor(
                 names.resolve(),
@@ -184,11 +184,11 @@ final class ForeignKeyLowering {
         graph.copartition(sources);
     }
 
-    private static <T> Serializer<SubscriptionResponse<T>> answerSerializer(@Nullable Serde<T> values) {
+    private static <T> Serializer<SubscriptionResponse<T>> responseSerializer(@Nullable Serde<T> values) {
         return new ResponseSerializer<>(values == null ? null : values.serializer());
     }
 
-    private static <T> Deserializer<SubscriptionResponse<T>> answerDeserializer(@Nullable Serde<T> values) {
+    private static <T> Deserializer<SubscriptionResponse<T>> responseDeserializer(@Nullable Serde<T> values) {
         return new ResponseDeserializer<>(values == null ? null : values.deserializer());
     }
 

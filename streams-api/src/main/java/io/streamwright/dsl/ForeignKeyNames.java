@@ -32,7 +32,7 @@ final class ForeignKeyNames {
                 names.next("-subscription-registration-processor", REGISTRATION),
                 names.next("-subscription-registration-sink", SINK),
                 names.next("-subscription-registration-source", SOURCE));
-        ForeignKeyJoin.Answering answering = new ForeignKeyJoin.Answering(
+        ForeignKeyJoin.Responder responder = new ForeignKeyJoin.Responder(
                 names.next("-subscription-store", SUBSCRIPTION + "STATE-STORE-"),
                 names.next("-subscription-receive", PROCESSOR),
                 names.next("-subscription-join-foreign", PROCESSOR),
@@ -43,7 +43,7 @@ final class ForeignKeyNames {
                 names.next("-subscription-response-source", SOURCE),
                 names.next("-subscription-response-resolver", SUBSCRIPTION + "RESPONSE-RESOLVER-PROCESSOR-"),
                 names.next("-result", RESULT));
-        return new ForeignKeyJoin.Names(registration, answering, response);
+        return new ForeignKeyJoin.Names(registration, responder, response);
     }
 
     private String next(String suffix, String prefix) {

@@ -106,8 +106,8 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
 
         private static void checkLegal(ErrorCategory category, TransactionErrorResponse answer) {
             if (!answer.isLegalFor(category)) {
-                throw new IllegalArgumentException(answer.action() + " is no answer to an error of the category "
-                        + category + ". Legal answers: " + Action.legalFor(category));
+                throw new IllegalArgumentException(answer.action() + " is not a legal response to an error of category "
+                        + category + ". Legal responses: " + Action.legalFor(category));
             }
         }
 
@@ -150,7 +150,7 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
          */
         public Rule atMost(int attempts) {
             if (attempts < 1) {
-                throw new IllegalArgumentException("a rule answers at least 1 attempt, got at most " + attempts);
+                throw new IllegalArgumentException("a rule must allow at least 1 attempt, got at most " + attempts);
             }
             return new Rule(first, attempts, backoff, afterwards);
         }

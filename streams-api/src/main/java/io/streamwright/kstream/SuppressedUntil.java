@@ -23,7 +23,7 @@ public record SuppressedUntil<K extends @Nullable Object>(
         long waitMs = Periods.ms(timeToWait, "timeToWaitForMoreEvents");
         if (waitMs < 0) {
             throw new IllegalArgumentException("updates cannot be held back for a negative time: " + timeToWait
-                    + "; Duration.ZERO passes them on at once");
+                    + "; Duration.ZERO emits them at once");
         }
         return new SuppressedUntil<>(null, OptionalLong.of(waitMs), limits);
     }

@@ -36,9 +36,9 @@ public interface TimeOrderedBuffer<K extends @Nullable Object, V> extends StateS
     /**
      * A row with a buffered update.
      *
-     * @param passedOn the last emitted value; null if there is none or it was a tombstone
+     * @param forwarded the last emitted value; null if there is none or it was a tombstone
      */
-    record Waiting<V>(@Nullable V passedOn) {}
+    record Waiting<V>(@Nullable V forwarded) {}
 
     /** Advances stream time. Earlier times are ignored. */
     void advance(long streamTimeMs);

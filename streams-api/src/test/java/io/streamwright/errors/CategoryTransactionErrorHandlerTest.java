@@ -167,8 +167,8 @@ final class CategoryTransactionErrorHandlerTest {
             TransactionErrorResponse response) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> builder.on(category, rule))
-                .withMessageStartingWith(response.action() + " is no answer to an error of the category " + category
-                        + ". Legal answers: ")
+                .withMessageStartingWith(response.action() + " is not a legal response to an error of category "
+                        + category + ". Legal responses: ")
                 .withMessageContaining("REINITIALIZE, SHUTDOWN_CLIENT, SHUTDOWN_APPLICATION]");
     }
 
@@ -177,7 +177,7 @@ final class CategoryTransactionErrorHandlerTest {
         Rule rule = Rule.answer(reinitialize());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> rule.atMost(0))
-                .withMessage("a rule answers at least 1 attempt, got at most 0");
+                .withMessage("a rule must allow at least 1 attempt, got at most 0");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> rule.backoff(Duration.ofMillis(-1), Duration.ofMillis(1)))
                 .withMessageContaining("got PT-0.001S");

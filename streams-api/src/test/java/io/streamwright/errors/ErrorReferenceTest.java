@@ -17,7 +17,7 @@ class ErrorReferenceTest {
     private static final Path DOCUMENT = Path.of("../docs/exceptions.md");
     private static final String USUAL_PACKAGE = "org.apache.kafka.common.errors.";
 
-    /** Exception, its categories from the two APIs, and who says so. */
+    /** An exception, its categories in the two APIs, and the source. */
     private static final Pattern ROW = Pattern.compile(
             "^\\| `([\\w.]+)` \\| ([A-Z_]+|–) \\| ([A-Z_]+|–) \\| (?:KIP-1050|Streamwright) \\|$", Pattern.MULTILINE);
 
@@ -32,7 +32,7 @@ class ErrorReferenceTest {
         assertThat(documented).isEqualTo(new TreeMap<>(StandardErrorCategories.byClassName()));
     }
 
-    /** What an API cannot raise is unknown if it does raise it. */
+    /** An exception that an API is not documented to throw counts as unknown there. */
     private static ErrorCategory category(String text) {
         return text.equals("–") ? ErrorCategory.APPLICATION_RECOVERABLE : ErrorCategory.valueOf(text);
     }

@@ -56,7 +56,7 @@ public final class GroupFormat {
                 out.writeLong(position.getValue());
             }
             out.writeUTF(state.stop());
-            out.writeUTF(state.instance().program());
+            out.writeUTF(state.instance().fingerprint());
         });
     }
 
@@ -82,42 +82,42 @@ public final class GroupFormat {
                 positions.put(TaskId.parse(in.readUTF()), in.readLong());
             }
             String stop = in.readUTF();
-            String program = version >= WITH_FINGERPRINT ? in.readUTF() : "";
+            String fingerprint = version >= WITH_FINGERPRINT ? in.readUTF() : "";
             return new MemberState(
-                    new Instance(process, workers, host, rack, tags, program), generation, held, positions, stop);
+                    new Instance(process, workers, host, rack, tags, fingerprint), generation, held, positions, stop);
         });
     }
 
     /**
      * Serializes a member's assignment.
      *
-     * @param program the topology fingerprint that the member reported
+     * @param fingerprint the topology fingerprint that the member reported
      */
-    public static byte[] write(MemberAssignment part, String program) {
+    public static byte[] write(MemberAssignment part, String fingerprint) {
         return written(out -> {
             write(out, part.active());
             write(out, part.standby());
             write(out, part.activeByHost());
             write(out, part.standbyByHost());
-            out.writeLong(part.nextRound().toMillis());
+            out.writeLong(part.nextRebalance().toMillis());
             out.writeUTF(part.stop());
             out.writeInt(part.matching().size());
             for (String topic : new TreeSet<>(part.matching())) {
                 out.writeUTF(topic);
             }
             out.writeUTF(part.refusal());
-            out.writeUTF(program);
+            out.writeUTF(fingerprint);
         });
     }
 
     /**
      * Deserializes an assignment.
      *
-     * @param program this instance's topology fingerprint
+     * @param fingerprint this instance's topology fingerprint
      * @return empty if it was computed for another topology, as when a restarted static member gets its old assignment
      * @throws SerializationException if it is malformed
      */
-    public static Optional<MemberAssignment> readPart(byte[] bytes, String program) {
+    public static Optional<MemberAssignment> readPart(byte[] bytes, String fingerprint) {
         return read(bytes, (version, in) -> {
             MemberAssignment part = new MemberAssignment(
                     readTasks(in),
@@ -129,7 +129,7 @@ public final class GroupFormat {
                     version >= WITH_FINGERPRINT ? readTopics(in) : Set.of(),
                     version >= WITH_FINGERPRINT ? in.readUTF() : "");
             String decidedFor = version >= WITH_FINGERPRINT ? in.readUTF() : "";
-            return decidedFor.isEmpty() || decidedFor.equals(program) ? Optional.of(part) : Optional.empty();
+            return decidedFor.isEmpty() || decidedFor.equals(fingerprint) ? Optional.of(part) : Optional.empty();
         });
     }
 

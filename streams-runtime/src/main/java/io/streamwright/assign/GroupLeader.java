@@ -35,29 +35,29 @@ public final class GroupLeader {
     private final TaskPlacement placement;
     private final Supplier<Set<String>> matching;
     private final Clock clock;
-    private final String program;
+    private final String fingerprint;
 
     /**
      * Creates a leader.
      *
      * @param matching supplies the topics that matched the source patterns when the target assignment was computed
-     * @param program this instance's topology fingerprint; see {@link TopologyAgreement}
+     * @param fingerprint this instance's topology fingerprint; see {@link TopologyAgreement}
      */
-    public GroupLeader(TaskPlacement placement, Supplier<Set<String>> matching, Clock clock, String program) {
+    public GroupLeader(TaskPlacement placement, Supplier<Set<String>> matching, Clock clock, String fingerprint) {
         this.placement = placement;
         this.matching = matching;
         this.clock = clock;
-        this.program = program;
+        this.fingerprint = fingerprint;
     }
 
     /** Returns this instance's topology fingerprint. */
-    public String program() {
-        return program;
+    public String fingerprint() {
+        return fingerprint;
     }
 
     /** Returns the assignments for the given subscriptions. Both maps are keyed by member id. */
     public Map<String, MemberAssignment> lead(Map<String, MemberState> members) {
-        Set<String> incompatible = TopologyAgreement.incompatible(members, program);
+        Set<String> incompatible = TopologyAgreement.incompatible(members, fingerprint);
         if (incompatible.isEmpty()) {
             return share(members);
         }
@@ -65,7 +65,7 @@ public final class GroupLeader {
         Map<String, MemberState> alike = new HashMap<>(members);
         alike.keySet().removeAll(incompatible);
         boolean leadsItsOwn = alike.values().stream()
-                .anyMatch(state -> state.instance().program().equals(program));
+                .anyMatch(state -> state.instance().fingerprint().equals(fingerprint));
         // A rejected leader does not know the others' tasks, so they keep theirs until one of them leads.
         Map<String, MemberAssignment> parts = new HashMap<>(leadsItsOwn ? share(alike) : unchanged(alike));
         incompatible.forEach(member -> parts.put(member, MemberAssignment.refused(REFUSAL)));

@@ -10,9 +10,10 @@ import java.util.UUID;
  * @param host {@code application.server} as {@code host:port}; empty if not set
  * @param rack {@code client.rack}; empty if not set
  * @param tags the {@code client.tag.} settings
- * @param program the topology fingerprint (see {@link TopologyAgreement}); empty if not reported
+ * @param fingerprint the topology fingerprint (see {@link TopologyAgreement}); empty if not reported
  */
-public record Instance(UUID process, int workers, String host, String rack, Map<String, String> tags, String program) {
+public record Instance(
+        UUID process, int workers, String host, String rack, Map<String, String> tags, String fingerprint) {
     public Instance {
         if (workers < 1) {
             throw new IllegalArgumentException("an instance has at least one worker, not " + workers);
@@ -21,7 +22,7 @@ public record Instance(UUID process, int workers, String host, String rack, Map<
     }
 
     public Instance with(int newWorkers) {
-        return new Instance(process, newWorkers, host, rack, tags, program);
+        return new Instance(process, newWorkers, host, rack, tags, fingerprint);
     }
 
     /** Creates an instance without a topology fingerprint. */

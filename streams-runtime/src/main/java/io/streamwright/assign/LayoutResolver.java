@@ -47,12 +47,12 @@ public final class LayoutResolver {
      * @throws MisconfiguredInternalTopicException if an internal topic exists with a different partition count
      * @throws TopologyException if partition counts conflict
      */
-    public static TaskLayout plan(
+    public static TaskLayout resolve(
             Blueprint blueprint, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
-        return new LayoutResolver(blueprint, applicationId, topics, settings).plan();
+        return new LayoutResolver(blueprint, applicationId, topics, settings).resolve();
     }
 
-    private TaskLayout plan() {
+    private TaskLayout resolve() {
         requireSources();
         counts.resolve();
         Map<String, TopicSpec> internal = new LinkedHashMap<>();
@@ -68,9 +68,9 @@ public final class LayoutResolver {
             }
             part.stores().forEach(store -> changelog(store, partitions, internal));
         }
-        TaskLayout plan = new TaskLayout(List.copyOf(internal.values()), tasks, globalInputs());
-        internal.values().forEach(topic -> requireFitting(topic, plan));
-        return plan;
+        TaskLayout layout = new TaskLayout(List.copyOf(internal.values()), tasks, globalInputs());
+        internal.values().forEach(topic -> requireFitting(topic, layout));
+        return layout;
     }
 
     private void requireSources() {
@@ -137,13 +137,13 @@ public final class LayoutResolver {
                 });
     }
 
-    private void requireFitting(TopicSpec wanted, TaskLayout plan) {
+    private void requireFitting(TopicSpec wanted, TaskLayout layout) {
         topics.partitionCount(wanted.name()).ifPresent(existing -> {
             if (existing != wanted.partitions()) {
                 throw new MisconfiguredInternalTopicException(
                         "internal topic " + wanted.name() + " exists with " + existing
                                 + " partitions, but the topology needs " + wanted.partitions()
-                                + " for its inputs " + plan.inputPartitions(any -> true) + ". "
+                                + " for its inputs " + layout.inputPartitions(any -> true) + ". "
                                 + remedy(wanted.name(), existing));
             }
         });

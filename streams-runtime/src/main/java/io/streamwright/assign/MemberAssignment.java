@@ -13,7 +13,7 @@ import java.util.Set;
  * @param active the tasks to run; the instance commits and closes any others, then requests a rebalance
  * @param activeByHost the active tasks of all instances with an {@code application.server}, by {@code host:port}
  * @param standbyByHost their standby tasks
- * @param nextRound the delay before requesting a follow-up rebalance; zero for none
+ * @param nextRebalance the delay before requesting a follow-up rebalance; zero for none
  * @param stop the reason for shutting down all instances; otherwise empty
  * @param matching the topics that match the source patterns, from which all instances derive their tasks
  * @param refusal the reason why this instance is rejected and must shut down; otherwise empty
@@ -23,7 +23,7 @@ public record MemberAssignment(
         Set<TaskId> standby,
         Map<String, Set<TaskId>> activeByHost,
         Map<String, Set<TaskId>> standbyByHost,
-        Duration nextRound,
+        Duration nextRebalance,
         String stop,
         Set<String> matching,
         String refusal) {

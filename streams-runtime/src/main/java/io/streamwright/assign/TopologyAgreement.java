@@ -22,13 +22,13 @@ public final class TopologyAgreement {
     private TopologyAgreement() {}
 
     /** Returns a fingerprint of the inputs and stores of each sub-topology. */
-    public static String markOf(Blueprint program) {
+    public static String markOf(Blueprint blueprint) {
         StringBuilder tasks = new StringBuilder();
-        program.subTopologies().stream()
+        blueprint.subTopologies().stream()
                 .sorted(Comparator.comparingInt(SubTopology::id))
                 .forEach(part -> tasks.append(part.id())
                         .append(inputs(part))
-                        .append(stores(program, part))
+                        .append(stores(blueprint, part))
                         .append('\n'));
         return Hashing.murmur3_128().hashString(tasks, StandardCharsets.UTF_8).toString();
     }
@@ -42,10 +42,10 @@ public final class TopologyAgreement {
         return inputs;
     }
 
-    private static Set<String> stores(Blueprint program, SubTopology part) {
+    private static Set<String> stores(Blueprint blueprint, SubTopology part) {
         Set<String> stores = new TreeSet<>();
         part.stores().forEach(name -> {
-            StoreNode store = program.stores().get(name);
+            StoreNode store = blueprint.stores().get(name);
             stores.add(name + "="
                     + (store == null
                             ? ""
@@ -78,6 +78,6 @@ public final class TopologyAgreement {
     }
 
     private static String markOf(MemberState state) {
-        return state.instance().program();
+        return state.instance().fingerprint();
     }
 }

@@ -166,10 +166,10 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
         Sensor sensor = registry.sensor(group + tags + what, Sensor.RecordingLevel.INFO, parents);
         if (!sensor.hasMetrics()) {
             sensor.add(
-                    registry.metricName(what + "-rate", group, "How many there were of " + what + " per second", tags),
+                    registry.metricName(what + "-rate", group, "The number of " + what + " events per second", tags),
                     new Rate());
             sensor.add(
-                    registry.metricName(what + "-total", group, "How many there were of " + what, tags),
+                    registry.metricName(what + "-total", group, "The total number of " + what + " events", tags),
                     new CumulativeSum());
         }
         return sensor;

@@ -117,7 +117,7 @@ final class LocalMember implements RebalanceParticipant.Member {
                 AssignmentConfigs.of(config),
                 this::tasksToAssign,
                 (changelogs, sources) -> ChangelogEnds.of(log.topics(), settings.applicationId(), changelogs, sources));
-        var leader = new GroupLeader(placement, layout::matched, services.clock(), instance.program());
+        var leader = new GroupLeader(placement, layout::matched, services.clock(), instance.fingerprint());
         return new RebalanceParticipant(
                 settings.applicationId(), instance, this, leader, services.supervisor(), services.clock());
     }

@@ -154,7 +154,7 @@ final class RunningApp {
         return new LayoutTracker(
                 new Subscription(topology, applicationId),
                 log.topics(),
-                topics -> LayoutResolver.plan(topology, applicationId, topics, InternalTopicSettings.of(config)),
+                topics -> LayoutResolver.resolve(topology, applicationId, topics, InternalTopicSettings.of(config)),
                 services.localTasks()::planned);
     }
 

@@ -112,12 +112,12 @@ public final class SteppedApp {
             throw new IllegalStateException("application " + settings.applicationId() + " runs already");
         }
         TopicSetup topics = new TopicSetup(log.topics(), true, 1);
-        TaskLayout plan =
-                LayoutResolver.plan(blueprint, settings.applicationId(), topics, InternalTopicSettings.of(config));
+        TaskLayout layout =
+                LayoutResolver.resolve(blueprint, settings.applicationId(), topics, InternalTopicSettings.of(config));
         GroupMembership membership = log.join(settings.applicationId());
         cleanup.add(membership::close);
         try {
-            topics.createMissing(plan.internalTopics());
+            topics.createMissing(layout.internalTopics());
             var services = new AppServices(
                     blueprint,
                     settings,
@@ -128,9 +128,9 @@ public final class SteppedApp {
                     new LocalTasks(),
                     new RestoreReports());
             var definitions = new TaskDefinitions(services, log.topics());
-            var engine = new Engine(services, definitions, log, topics, () -> plan, membership, null, cleanup);
+            var engine = new Engine(services, definitions, log, topics, () -> layout, membership, null, cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
-            var worker = new Worker(Thread.currentThread().getName(), plan.tasks(), engine);
+            var worker = new Worker(Thread.currentThread().getName(), layout.tasks(), engine);
             cleanup.add(worker::close);
             worker.start();
             running = new Running(engine, worker);

@@ -75,7 +75,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
     }
 
     @Override
-    public void takenBack(Bytes stored, byte @Nullable [] dropped, byte @Nullable [] kept) {
+    public void rolledBack(Bytes stored, byte @Nullable [] dropped, byte @Nullable [] kept) {
         TimeOrder known = order;
         if (known == null || stored.equals(BufferFormat.CLOCK)) {
             return;

@@ -47,7 +47,7 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
 
     private static StoreInvariantException otherKind(WindowsSpec spec) {
         String kind = spec.form() == KeyForm.WINDOW ? "window store" : "session store";
-        return new StoreInvariantException("store " + spec.store() + " was written by a program in which it was no "
+        return new StoreInvariantException("store " + spec.store() + " was written by a topology in which it was no "
                 + kind + ": give the " + kind + " another name, or reset the application");
     }
 

@@ -92,13 +92,13 @@ final class NodeContext
 
     @Override
     public <K, V> void forward(Record<K, V> record) {
-        checkAtWork();
+        checkProcessing();
         forwardTo(node.children(), record);
     }
 
     @Override
     public <K, V> void forward(Record<K, V> record, @Nullable String childName) {
-        checkAtWork();
+        checkProcessing();
         if (childName == null) {
             forwardTo(node.children(), record);
             return;
@@ -115,7 +115,7 @@ final class NodeContext
 
     @Override
     public <K, V> void forward(Record<K, V> record, Optional<RecordMetadata> origin) {
-        checkAtWork();
+        checkProcessing();
         Cursor cursor = task.cursor();
         Cursor.Elsewhere before = cursor.elsewhere();
         cursor.elsewhere(new Cursor.Elsewhere(origin));
@@ -168,7 +168,7 @@ final class NodeContext
         }
     }
 
-    private void checkAtWork() {
+    private void checkProcessing() {
         checkThread();
         if (task.cursor().node() != node) {
             throw new IllegalStateException("processor " + node.name()

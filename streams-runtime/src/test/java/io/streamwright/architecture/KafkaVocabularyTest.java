@@ -10,7 +10,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Of kafka-clients we use what is public: what its Javadoc shows, so that an upgrade breaks nothing. */
+/** Only the public API of kafka-clients is used, so that an upgrade breaks nothing. */
 @AnalyzeClasses(packages = MainClasses.ROOT, importOptions = MainClasses.class)
 final class KafkaVocabularyTest {
     private static final Set<String> PUBLIC_PACKAGES = Set.of(

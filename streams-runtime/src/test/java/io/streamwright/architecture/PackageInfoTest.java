@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Every package says what it owns, and forbids null where nothing is said. */
+/** Every package has a description and is non-null by default. */
 final class PackageInfoTest {
     private static final Pattern API = Pattern.compile(
             "io\\.streamwright(\\.(kstream|processor.*|state|query|errors|json|runtime|log|reset|testing))?");

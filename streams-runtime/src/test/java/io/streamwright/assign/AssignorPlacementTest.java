@@ -112,12 +112,13 @@ class AssignorPlacementTest {
     }
 
     private Placement placement(Map<String, MemberState> members) {
-        TaskLayout plan = LayoutResolver.plan(blueprint(), "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
+        TaskLayout layout =
+                LayoutResolver.resolve(blueprint(), "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
         StreamsConfig config = new StreamsConfig(settings);
         return new AssignorPlacement(
                         AssignorPlacement.assignor(config),
                         AssignmentConfigs.of(config),
-                        () -> TaskInfos.of(blueprint(), "app", plan.tasks(), partition -> Optional.empty()),
+                        () -> TaskInfos.of(blueprint(), "app", layout.tasks(), partition -> Optional.empty()),
                         this::ends)
                 .place(members);
     }
@@ -243,10 +244,11 @@ class AssignorPlacementTest {
         StreamsBuilder builder = new StreamsBuilder();
         builder.table("in", Materialized.as("rows"));
         Blueprint blueprint = builder.build(optimised()).blueprint();
-        TaskLayout plan = LayoutResolver.plan(blueprint, "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
+        TaskLayout layout =
+                LayoutResolver.resolve(blueprint, "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
 
         Map<TaskId, TaskInfo> infos = TaskInfos.of(
-                blueprint, "app", plan.tasks(), partition -> Optional.of(Set.of("rack-" + partition.partition())));
+                blueprint, "app", layout.tasks(), partition -> Optional.of(Set.of("rack-" + partition.partition())));
 
         assertThat(Optional.ofNullable(infos.get(new TaskId(0, 1)))
                         .orElseThrow()

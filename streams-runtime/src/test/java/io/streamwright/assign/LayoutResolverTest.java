@@ -47,13 +47,13 @@ class LayoutResolverTest {
         existing.put("in", 3);
         Topology topology = new Topology().addSource("source", "in").addSink("sink", "out", "source");
 
-        TaskLayout plan = plan(topology);
+        TaskLayout layout = layout(topology);
 
-        assertThat(plan.tasks())
+        assertThat(layout.tasks())
                 .extracting(TaskSpec::id)
                 .containsExactly(new TaskId(0, 0), new TaskId(0, 1), new TaskId(0, 2));
-        assertThat(plan.tasks().get(1).inputs()).isEqualTo(Map.of(new TopicPartition("in", 1), "source"));
-        assertThat(plan.internalTopics()).isEmpty();
+        assertThat(layout.tasks().get(1).inputs()).isEqualTo(Map.of(new TopicPartition("in", 1), "source"));
+        assertThat(layout.internalTopics()).isEmpty();
     }
 
     @Test
@@ -63,7 +63,7 @@ class LayoutResolverTest {
         Topology topology =
                 new Topology().addSource("a", "big").addSource("b", "small").addSink("sink", "out", "a", "b");
 
-        List<TaskSpec> tasks = plan(topology).tasks();
+        List<TaskSpec> tasks = layout(topology).tasks();
 
         assertThat(tasks).hasSize(3);
         assertThat(tasks.get(0).inputs()).hasSize(2);
@@ -81,7 +81,7 @@ class LayoutResolverTest {
                                 Stores.inMemoryKeyValueStore("counts"), Serdes.String(), Serdes.Long()),
                         "count");
 
-        TopicSpec changelog = plan(topology).internalTopics().get(0);
+        TopicSpec changelog = layout(topology).internalTopics().get(0);
 
         assertThat(changelog.name()).isEqualTo("app-counts-changelog");
         assertThat(changelog.partitions()).isEqualTo(2);
@@ -92,18 +92,18 @@ class LayoutResolverTest {
     void repartitionTopicWithoutNumber_getsAsManyPartitionsAsTheInputOfItsWriter() {
         existing.put("in", 4);
 
-        TaskLayout plan = plan(repartitioned(OptionalInt.empty()));
+        TaskLayout layout = layout(repartitioned(OptionalInt.empty()));
 
-        assertThat(plan.internalTopics()).extracting(TopicSpec::name).containsExactly("app-by-key-repartition");
-        assertThat(plan.internalTopics().get(0).partitions()).isEqualTo(4);
-        assertThat(plan.tasks()).hasSize(8);
+        assertThat(layout.internalTopics()).extracting(TopicSpec::name).containsExactly("app-by-key-repartition");
+        assertThat(layout.internalTopics().get(0).partitions()).isEqualTo(4);
+        assertThat(layout.tasks()).hasSize(8);
     }
 
     @Test
     void repartitionTopicWithNumber_keepsIt() {
         existing.put("in", 4);
 
-        assertThat(plan(repartitioned(OptionalInt.of(7)))
+        assertThat(layout(repartitioned(OptionalInt.of(7)))
                         .internalTopics()
                         .get(0)
                         .partitions())
@@ -118,10 +118,10 @@ class LayoutResolverTest {
         KTable<String, Long> counts = stream.groupBy((key, value) -> value).count(Materialized.as("counts"));
         stream.join(counts, (value, count) -> value).to("out");
 
-        TaskLayout plan = plan(builder.build());
+        TaskLayout layout = layout(builder.build());
 
-        assertThat(plan.internalTopics()).extracting(TopicSpec::partitions).containsExactly(3, 3);
-        assertThat(plan.tasks()).hasSize(3);
+        assertThat(layout.internalTopics()).extracting(TopicSpec::partitions).containsExactly(3, 3);
+        assertThat(layout.tasks()).hasSize(3);
     }
 
     @Test
@@ -131,7 +131,7 @@ class LayoutResolverTest {
         topology.graph()
                 .addRepartitionTopic(new RepartitionTopic(TopicRef.internal("loop-repartition"), OptionalInt.empty()));
 
-        assertThatThrownBy(() -> plan(topology))
+        assertThatThrownBy(() -> layout(topology))
                 .isInstanceOf(TopologyException.class)
                 .hasMessageContaining("loop-repartition gets its number of partitions from itself");
     }
@@ -147,9 +147,9 @@ class LayoutResolverTest {
         right.selectKey((key, value) -> value).join(left, (one, other) -> one, windows);
         right.join(left, (one, other) -> other, windows);
 
-        TaskLayout plan = plan(builder.build());
+        TaskLayout layout = layout(builder.build());
 
-        assertThat(plan.internalTopics())
+        assertThat(layout.internalTopics())
                 .filteredOn(topic -> topic.name().endsWith("-repartition"))
                 .singleElement()
                 .satisfies(topic -> assertThat(topic.partitions()).isEqualTo(4));
@@ -166,9 +166,9 @@ class LayoutResolverTest {
         left.join(right.selectKey((key, value) -> value), (one, other) -> one, windows);
         right.join(left, (one, other) -> other, windows);
 
-        TaskLayout plan = plan(builder.build());
+        TaskLayout layout = layout(builder.build());
 
-        assertThat(plan.internalTopics())
+        assertThat(layout.internalTopics())
                 .filteredOn(topic -> topic.name().endsWith("-repartition"))
                 .hasSize(2)
                 .allSatisfy(topic -> assertThat(topic.partitions()).isEqualTo(4));
@@ -183,7 +183,7 @@ class LayoutResolverTest {
                 .addSource("c", Pattern.compile("none-.*"))
                 .addSink("sink", "out", "a", "b", "c");
 
-        assertThatThrownBy(() -> plan(topology))
+        assertThatThrownBy(() -> layout(topology))
                 .isInstanceOf(MissingSourceTopicException.class)
                 .hasMessageContaining("(any topic matching none-.*), gone-1, gone-2")
                 .hasMessageContaining("create them first");
@@ -197,7 +197,7 @@ class LayoutResolverTest {
         Topology topology =
                 new Topology().addSource("all", Pattern.compile("events-.*")).addSink("sink", "out", "all");
 
-        List<TaskSpec> tasks = plan(topology).tasks();
+        List<TaskSpec> tasks = layout(topology).tasks();
 
         assertThat(tasks).hasSize(2);
         assertThat(tasks.get(0).inputs())
@@ -212,7 +212,7 @@ class LayoutResolverTest {
                 new Topology().addSource("l", "left").addSource("r", "right").addProcessor("join", Idle::new, "l", "r");
         topology.graph().copartition(List.of("l", "r"));
 
-        assertThatThrownBy(() -> plan(topology))
+        assertThatThrownBy(() -> layout(topology))
                 .isInstanceOf(TopologyException.class)
                 .hasMessageContaining("left=3, right=4")
                 .hasMessageContaining("repartition one of them");
@@ -226,13 +226,13 @@ class LayoutResolverTest {
         KTable<String, String> right = builder.table("right");
         builder.<String, String>table("left").join(right, value -> value, (one, other) -> one, TableJoined.as("fk"));
 
-        TaskLayout plan = plan(builder.build());
+        TaskLayout layout = layout(builder.build());
 
-        assertThat(partitions(plan))
+        assertThat(partitions(layout))
                 .containsEntry("app-fk-subscription-registration-topic", 6)
                 .containsEntry("app-fk-subscription-response-topic", 4)
                 .containsEntry("app-fk-subscription-store-changelog", 6);
-        assertThat(plan.tasks()).hasSize(10);
+        assertThat(layout.tasks()).hasSize(10);
     }
 
     @Test
@@ -250,7 +250,7 @@ class LayoutResolverTest {
         left.join(right, value -> value, (one, other) -> one, TableJoined.as("first"));
         left.join(larger, value -> value, (one, other) -> one, TableJoined.as("second"));
 
-        assertThat(partitions(plan(builder.build())))
+        assertThat(partitions(layout(builder.build())))
                 .containsEntry("app-keyed-repartition", 5)
                 .containsEntry("app-first-subscription-response-topic", 5)
                 .containsEntry("app-second-subscription-response-topic", 5)
@@ -258,8 +258,8 @@ class LayoutResolverTest {
                 .containsEntry("app-second-subscription-registration-topic", 5);
     }
 
-    private static Map<String, Integer> partitions(TaskLayout plan) {
-        return plan.internalTopics().stream().collect(Collectors.toMap(TopicSpec::name, TopicSpec::partitions));
+    private static Map<String, Integer> partitions(TaskLayout layout) {
+        return layout.internalTopics().stream().collect(Collectors.toMap(TopicSpec::name, TopicSpec::partitions));
     }
 
     @Test
@@ -267,7 +267,7 @@ class LayoutResolverTest {
         existing.put("in", 4);
         existing.put("app-by-key-repartition", 3);
 
-        assertThatThrownBy(() -> plan(repartitioned(OptionalInt.empty())))
+        assertThatThrownBy(() -> layout(repartitioned(OptionalInt.empty())))
                 .isInstanceOf(MisconfiguredInternalTopicException.class)
                 .hasMessageContaining("app-by-key-repartition exists with 3 partitions, but the topology needs 4")
                 .hasMessageContaining("reset the application");
@@ -283,14 +283,14 @@ class LayoutResolverTest {
                 .count(Materialized.<String, Long, WindowStore<Bytes, byte[]>>as("windows")
                         .withRetention(Duration.ofMinutes(1)));
 
-        assertThat(plan(builder.build()).internalTopics())
+        assertThat(layout(builder.build()).internalTopics())
                 .singleElement()
                 .satisfies(topic -> assertThat(topic.config())
                         .containsEntry("cleanup.policy", "compact,delete")
                         .containsEntry("retention.ms", Long.toString(60_000 + EXTRA_RETENTION_MS)));
     }
 
-    private TaskLayout plan(Topology topology) {
+    private TaskLayout layout(Topology topology) {
         TopicCatalog catalog = new TopicCatalog() {
             @Override
             public Set<String> names() {
@@ -303,7 +303,7 @@ class LayoutResolverTest {
                 return count == null ? OptionalInt.empty() : OptionalInt.of(count);
             }
         };
-        return LayoutResolver.plan(
+        return LayoutResolver.resolve(
                 topology.blueprint(), "app", catalog, new InternalTopicSettings(Map.of(), EXTRA_RETENTION_MS));
     }
 

@@ -84,7 +84,7 @@ class RecipesTest {
     }
 
     @Test
-    void alertOnTheThird_tellsOnceAndGoesOn() throws InterruptedException {
+    void alertOnTheThird_tellsOnceAndContinues() throws InterruptedException {
         log.write("a");
         Fault fault =
                 log.faults().at(LogCall.BEGIN).times(4).fail(() -> new TransactionAbortableException("not today"));
@@ -112,12 +112,12 @@ class RecipesTest {
     }
 
     @Test
-    void waitForTheMissingRight_goesOnWhenItIsGiven() throws InterruptedException {
+    void waitForTheMissingRight_continuesWhenItIsGiven() throws InterruptedException {
         log.write("a");
         Fault missing =
                 log.faults().at(LogCall.APPEND).always().fail(() -> new TopicAuthorizationException(Set.of("out")));
         Properties settings = log.settings();
-        WaitForTheMissingRight.addTo(settings);
+        WaitForTheMissingAcl.addTo(settings);
         try (StreamsApp app = log.app(mapping(value -> value), settings)) {
             app.start();
             missing.awaitFired(3, RecipeLog.LONG);

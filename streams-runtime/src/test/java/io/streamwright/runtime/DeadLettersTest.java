@@ -438,7 +438,7 @@ final class DeadLettersTest {
         @Override
         public ProductionExceptionHandler.Response handleError(
                 ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception exception) {
-            return answer(exception, super.handleError(context, record, exception));
+            return response(exception, super.handleError(context, record, exception));
         }
 
         @Override
@@ -447,10 +447,10 @@ final class DeadLettersTest {
                 ProducerRecord<?, ?> record,
                 Exception exception,
                 SerializationExceptionOrigin origin) {
-            return answer(exception, super.handleSerializationError(context, record, exception, origin));
+            return response(exception, super.handleSerializationError(context, record, exception, origin));
         }
 
-        private ProductionExceptionHandler.Response answer(
+        private ProductionExceptionHandler.Response response(
                 Exception exception, ProductionExceptionHandler.Response made) {
             asked.add(exception);
             return resumes ? ProductionExceptionHandler.Response.resume(made.deadLetterQueueRecords()) : made;

@@ -399,9 +399,9 @@ final class DeploymentCheckTest {
 
     private DeploymentCheck check(Topology topology, LogClient log) {
         var config = new StreamsConfig(harness.settings("application.id", id));
-        TaskLayout plan = LayoutResolver.plan(
+        TaskLayout layout = LayoutResolver.resolve(
                 topology.blueprint(), id, new TopicSetup(log.topics(), false, 1), InternalTopicSettings.of(config));
-        return new DeploymentCheck(topology.blueprint(), plan, config, log, Clock.system());
+        return new DeploymentCheck(topology.blueprint(), layout, config, log, Clock.system());
     }
 
     private void truncate(String topic) {

@@ -23,12 +23,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever user code throws while stores are restored or followed reaches the handler and the application's state. */
+@Tag("broker")
 final class FollowerFailureTest extends RestoreFixture {
     private final List<Throwable> handled = new CopyOnWriteArrayList<>();
 

@@ -99,8 +99,8 @@ final class SuppressionBufferTest {
             buffer.put(9, update("a", "first", null, 9));
             // then
             assertThat(buffer.records()).isEqualTo(2);
-            assertThat(buffer.waiting("a").passedOn()).isEqualTo("before");
-            assertThat(buffer.waiting("b").passedOn()).isNull();
+            assertThat(buffer.waiting("a").forwarded()).isEqualTo("before");
+            assertThat(buffer.waiting("b").forwarded()).isNull();
             assertThat(buffer.waiting("c")).isNull();
             assertThat(drain(buffer)).containsExactly("5 a=null was before@9", "6 b=other was null@6");
         }
@@ -160,7 +160,7 @@ final class SuppressionBufferTest {
             List<String> asked = new ArrayList<>();
             stores.bytes(STORE).follow(new TransactionalStore.Follower() {
                 @Override
-                public void takenBack(org.apache.kafka.common.utils.Bytes key, byte[] dropped, byte[] kept) {
+                public void rolledBack(org.apache.kafka.common.utils.Bytes key, byte[] dropped, byte[] kept) {
                     asked.add(new String(key.get(), 1, key.get().length - 1, StandardCharsets.UTF_8));
                 }
 

@@ -17,8 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -75,9 +75,9 @@ final class DriverDifferentialTest {
             Set.of("joined sliding windows", "joined sessions", "suppressed join of windows");
 
     /** The results of Kafka Streams with caching off, by topology. Two tests compare with them. */
-private static final Map<String, Seen> UNCACHED_RESULTS = new HashMap<>();
+    private static final Map<String, Seen> UNCACHED_RESULTS = new HashMap<>();
 
-@TempDir(factory = InMemoryTempDir.class)
+    @TempDir(factory = InMemoryTempDir.class)
     private Path directory;
 
     static Stream<String> topologies() {
@@ -162,17 +162,22 @@ private static final Map<String, Seen> UNCACHED_RESULTS = new HashMap<>();
     }
 
     private static void compareWithUncached(DriverComparison comparison, String topology) {
-compare(comparison, topology, UNCACHED_RESULTS.computeIfAbsent(topology, name -> comparison.theirs(input(name)))); }
+        compare(
+                comparison,
+                topology,
+                UNCACHED_RESULTS.computeIfAbsent(topology, name -> comparison.theirs(input(name))));
+    }
 
-private void compare(String topology, String cacheBytes, String optimization) {
+    private void compare(String topology, String cacheBytes, String optimization) {
         compare(new DriverComparison(topology, directory, cacheBytes, optimization), topology);
     }
 
     private static void compare(DriverComparison comparison, String topology) {
-        compare(comparison, topology, comparison.theirs(input(topology))); }
+        compare(comparison, topology, comparison.theirs(input(topology)));
+    }
 
-private static void compare(DriverComparison comparison, String topology, Seen expected) {
-Seen seen = comparison.ours(input(topology));
+    private static void compare(DriverComparison comparison, String topology, Seen expected) {
+        Seen seen = comparison.ours(input(topology));
 
         if (topology.equals("versioned table joins in stores")) {
             // An update that reaches both sides of a join has its result twice in Kafka Streams.

@@ -24,7 +24,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/** What a program, and who runs it, can read off the metrics. */
+/** The metrics that user code and operators can read. */
 final class MetricsTest {
     private static final Map<String, String> TASK =
             Map.of("task-id", "0_0", "thread-id", Thread.currentThread().getName());
@@ -101,7 +101,6 @@ final class MetricsTest {
         }
     }
 
-    /** Owner: its task. */
     private static final class Forgetful extends ContextualProcessor<String, String, Void, Void> {
         @Override
         public void process(Record<String, String> record) {
@@ -127,7 +126,7 @@ final class MetricsTest {
     }
 
     @Test
-    void sensorsOfTheProgram_haveTheNamesOfKafkaStreams() {
+    void customSensors_haveTheNamesOfKafkaStreams() {
         Map<String, Object> expected = new TreeMap<>();
         org.apache.kafka.streams.StreamsBuilder theirs = new org.apache.kafka.streams.StreamsBuilder();
         theirs.<String, String>stream("in")

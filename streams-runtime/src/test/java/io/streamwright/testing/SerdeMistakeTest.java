@@ -19,7 +19,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/** Whoever gives a wrong serde, or none, is told in the first line what was called where, what was found, and what to write. */
+/** For a wrong or missing serde, the error's first line names the call, the location, the type found and the fix. */
 final class SerdeMistakeTest {
     private static final String HERE = "at SerdeMistakeTest.";
 
@@ -147,7 +147,7 @@ final class SerdeMistakeTest {
         return firstLine(builder.build(), settings);
     }
 
-    /** Runs a program on one record. Returns the first line of what it throws. */
+    /** Runs a topology on one record, and returns the first line of its exception. */
     private static String firstLine(Topology topology, Properties settings) {
         Throwable failure = catchThrowable(() -> {
             try (TopologyTestDriver driver = new TopologyTestDriver(topology, settings)) {

@@ -26,13 +26,13 @@ class TaskTransactionTest extends TransactionFixture {
     }
 
     @Test
-    void idOnALogThatIsFarAway_isOpenedWhileTheOwnerGoesOn() {
+    void idOnALogThatIsFarAway_isOpenedWhileTheOwnerContinues() {
         Deque<Runnable> calls = new ArrayDeque<>();
         log.blockingCalls = calls::add;
         settle(0);
         assertThat(log.calls).isEmpty();
         assertThat(transaction.isEndingBy(0))
-                .as("it is not passed on meanwhile")
+                .as("it is not forwarded meanwhile")
                 .isTrue();
 
         while (!calls.isEmpty()) {
@@ -58,11 +58,11 @@ class TaskTransactionTest extends TransactionFixture {
         }
 
         assertThat(log.calls).containsExactly("open", "close");
-        deliver(); // the answer comes too late
+        deliver(); // the response comes too late
     }
 
     @Test
-    void transactionThatARoundOfTheGroupHasOvertaken_isDoneAgain_andNoRecordIsBlamed() {
+    void transactionThatARebalanceHasOvertaken_isDoneAgain_andNoRecordIsBlamed() {
         participant.narrows = true;
         start();
         transaction.open(1);
@@ -77,7 +77,7 @@ class TaskTransactionTest extends TransactionFixture {
     }
 
     @Test
-    void commit_writesWhatIsHeldBackThenOffsets_andEndsWithTheAnswer() {
+    void commit_writesWhatIsHeldBackThenOffsets_andEndsWithTheResponse() {
         start();
         transaction.open(1);
         append();
@@ -117,7 +117,7 @@ class TaskTransactionTest extends TransactionFixture {
     }
 
     @Test
-    void writesAside_commitNoOffsetsAndAskNobodyForMore() {
+    void outputOnlyWrites_commitNoOffsetsAndAskNobodyForMore() {
         start();
         transaction.commitOutputOnly(this::append, 1);
         log.commit.complete(CommitResult.NOTHING_WRITTEN);
@@ -128,7 +128,7 @@ class TaskTransactionTest extends TransactionFixture {
     }
 
     @Test
-    void lateAnswerToACommitThatWasGivenUp_changesNothing() {
+    void lateResponseToACommitThatWasGivenUp_changesNothing() {
         start();
         CompletableFuture<CommitResult> first = log.commit;
         transaction.open(1);
@@ -144,7 +144,7 @@ class TaskTransactionTest extends TransactionFixture {
     }
 
     @Test
-    void participantThatCannotRewind_isBegunAnewFromTheLog() {
+    void participantThatCannotRewind_isRebuiltFromTheLog() {
         start();
         transaction.open(1);
         transaction.abort(new IllegalStateException("mapper"), 2);
@@ -167,7 +167,7 @@ class TaskTransactionTest extends TransactionFixture {
         transaction.commit(1);
         log.commit.complete(CommitResult.NOTHING_WRITTEN);
         assertThatThrownBy(this::deliver).hasMessage("disk full");
-        transaction.abort(new IllegalStateException("the task takes back what it can"), 2);
+        transaction.abort(new IllegalStateException("the task rolls back what it can"), 2);
         participant.failsToTakeOver = false;
         log.committed.put(INPUT, new OffsetAndMetadata(5));
 
@@ -178,7 +178,7 @@ class TaskTransactionTest extends TransactionFixture {
     }
 
     @Test
-    void storeWritesOfClosingProcessors_areTakenBackWithTheTransaction() {
+    void storeWritesOfClosingProcessors_areRolledBackWithTheTransaction() {
         start();
         transaction.open(1);
         participant.onClose = () -> participant.closedBeforeRewind = participant.rewoundTo.size();

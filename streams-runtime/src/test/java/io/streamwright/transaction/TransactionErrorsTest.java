@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of a transaction when a call of the log fails. */
+/** A transaction's recovery from failed log calls. */
 class TransactionErrorsTest extends TransactionFixture {
     @Test
     void abortableFailure_abortsAndRewindsWithTheSameProducer() {
@@ -41,7 +41,7 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void fencedProducer_isGivenUpAndOpenedAnew() {
+    void fencedProducer_isGivenUpAndReopened() {
         start();
         transaction.open(1);
 
@@ -54,9 +54,9 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void commitWithoutAnswer_isAskedForAgain() {
+    void commitWithoutResponse_isAskedForAgain() {
         start();
-        commitWithoutAnswer();
+        commitWithoutResponse();
         log.commit = CompletableFuture.completedFuture(CommitResult.NOTHING_WRITTEN);
 
         assertThat(transaction.nextStepMs()).isEqualTo(102);
@@ -71,10 +71,10 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void commitWithoutAnswer_thatTookEffect_isTakenOverWhenTheIdIsOpenedAnew() {
+    void commitWithoutResponse_thatTookEffect_isTakenOverWhenTheIdIsReopened() {
         handler = context -> TransactionErrorResponse.reinitialize();
         start();
-        commitWithoutAnswer();
+        commitWithoutResponse();
         log.committed.put(INPUT, new OffsetAndMetadata(5));
 
         settle(AFTER_BACKOFF);
@@ -85,11 +85,11 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void commitWithoutAnswer_thatDidNotTakeEffect_isDoneAgain() {
+    void commitWithoutResponse_thatDidNotTakeEffect_isDoneAgain() {
         handler = context -> TransactionErrorResponse.reinitialize();
         log.committed.put(INPUT, new OffsetAndMetadata(3));
         start();
-        commitWithoutAnswer();
+        commitWithoutResponse();
 
         settle(AFTER_BACKOFF);
 
@@ -98,15 +98,15 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void commitThatIsNeverAnswered_isGivenUpAndTheIdOpenedAnew() {
+    void commitThatGetsNoResponse_isGivenUpAndTheIdReopened() {
         start();
         transaction.open(1);
         participant.consumed = 5;
         transaction.commit(1);
         log.committed.put(INPUT, new OffsetAndMetadata(5));
 
-        assertThat(transaction.nextStepMs()).isEqualTo(1 + ANSWER_TIMEOUT_MS);
-        settle(1 + ANSWER_TIMEOUT_MS);
+        assertThat(transaction.nextStepMs()).isEqualTo(1 + RESPONSE_TIMEOUT_MS);
+        settle(1 + RESPONSE_TIMEOUT_MS);
 
         assertThat(log.calls).endsWith("commit", "close", "open");
         assertThat(participant.commits).isEqualTo(1);
@@ -141,10 +141,10 @@ class TransactionErrorsTest extends TransactionFixture {
             return standard.handle(context);
         };
         start();
-        commitWithoutAnswer();
+        commitWithoutResponse();
         log.commit = new CompletableFuture<>();
         settle(102);
-        log.commit.completeExceptionally(new TimeoutException("no answer"));
+        log.commit.completeExceptionally(new TimeoutException("no response"));
         deliver(TASK_TIMEOUT_MS + 102);
 
         assertThat(seen).containsExactly(ErrorCategory.PRODUCER_RETRIABLE, ErrorCategory.APPLICATION_RECOVERABLE);
@@ -152,7 +152,7 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void refusedBegin_isTriedAgainAndNothingIsTakenBack() {
+    void refusedBegin_isTriedAgainAndNothingIsRolledBack() {
         start();
         log.beginFailures.add(new TimeoutException("busy"));
         assertThatThrownBy(() -> transaction.open(1)).isInstanceOfSatisfying(LogCallFailedException.class, failed -> {
@@ -184,7 +184,7 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void abortAnsweredAbortable_isNotAbortedAgain() {
+    void abortThatFailsAsAbortable_isNotAbortedAgain() {
         start();
         transaction.open(1);
         fail(new TransactionAbortableException("full"));
@@ -212,7 +212,7 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void illegalAnswer_isRefusedWithThoseThatAreLegal() {
+    void illegalResponse_isRefusedWithThoseThatAreLegal() {
         handler = context -> TransactionErrorResponse.retry();
         start();
         transaction.open(1);
@@ -289,7 +289,7 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void refusedAppend_isToldFromFailuresOfTheProgram() {
+    void refusedAppend_isToldFromFailuresOfUserCode() {
         start();
         transaction.open(1);
         log.appendFailures.add(new TransactionAbortableException("full"));
@@ -308,7 +308,7 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void callThatTheProgramHasWrapped_isFoundAmongTheCauses() {
+    void callThatUserCodeHasWrapped_isFoundAmongTheCauses() {
         start();
         transaction.open(1);
         log.appendFailures.add(new TransactionAbortableException("full"));

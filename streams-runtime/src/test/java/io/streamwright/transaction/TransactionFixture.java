@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class TransactionFixture {
     static final long AFTER_BACKOFF = 5_000;
     static final long TASK_TIMEOUT_MS = 60_000;
-    static final long ANSWER_TIMEOUT_MS = 30_000;
+    static final long RESPONSE_TIMEOUT_MS = 30_000;
     static final TopicPartition INPUT = new TopicPartition("in", 0);
 
     final ScriptedLog log = new ScriptedLog();
@@ -59,7 +59,7 @@ abstract class TransactionFixture {
                                 ErrorClassifier.standard(),
                                 context -> handler.handle(context),
                                 TASK_TIMEOUT_MS,
-                                ANSWER_TIMEOUT_MS,
+                                RESPONSE_TIMEOUT_MS,
                                 100,
                                 Jitter.NONE)),
                 stores,
@@ -67,7 +67,7 @@ abstract class TransactionFixture {
                 events::add);
     }
 
-    void commitWithoutAnswer() {
+    void commitWithoutResponse() {
         transaction.open(1);
         participant.consumed = 5;
         transaction.commit(1);

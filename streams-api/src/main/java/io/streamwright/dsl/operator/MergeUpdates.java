@@ -42,7 +42,7 @@ public final class MergeUpdates<K, V> extends ContextualProcessor<K, CogroupUpda
         CogroupUpdate<K, V> update = record.value();
         if (!entered) {
             // Registering this late is safe: no update was pending before the first record.
-            role.heldBack().ifPresent(heldBack -> current.enter(heldBack, update.store()));
+            role.unforwarded().ifPresent(unforwarded -> current.enter(unforwarded, update.store()));
             entered = true;
         }
         current.send(record, update.update());

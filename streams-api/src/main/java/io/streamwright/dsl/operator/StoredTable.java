@@ -58,7 +58,7 @@ public final class StoredTable<K, V> {
         }
         StateStore store = TableStores.table(context, role.store().get());
         TableUpdates<K, V> updates = TableUpdates.of(context, role);
-        role.heldBack().ifPresent(heldBack -> updates.enter(heldBack, store));
+        role.unforwarded().ifPresent(unforwarded -> updates.enter(unforwarded, store));
         if (role.timeToLiveMs().isEmpty()) {
             return new StoredTable<>(context, store, updates, null);
         }
@@ -85,8 +85,9 @@ public final class StoredTable<K, V> {
      *
      * @param store a key-value, window or session store
      */
-    public static <K, V> @Nullable ValueAndTimestamp<V> passedOn(StateStore store, UnforwardedUpdates heldBack, K key) {
-        PendingUpdates<K, V> updates = heldBack.of(store);
+    public static <K, V> @Nullable ValueAndTimestamp<V> forwarded(
+            StateStore store, UnforwardedUpdates unforwarded, K key) {
+        PendingUpdates<K, V> updates = unforwarded.of(store);
         StoredRow<K, V> current = TableStores.<K, V>serialized(store).row(key);
         return (updates == null ? current : updates.lastForwarded(current)).read();
     }

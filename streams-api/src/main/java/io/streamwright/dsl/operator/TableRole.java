@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  *
  * @param store the store name; empty if the table is not materialized
  * @param sendsOldValues whether a downstream operator needs old values
- * @param heldBack the registry for pending updates; empty if no join needs it
+ * @param unforwarded the registry for pending updates; empty if no join needs it
  * @param ofVersions whether a parent table is versioned
  * @param timeToLiveMs how long a row lives after its last update; empty if rows do not expire
  * @param needsFinalWindows whether a downstream operator relies on closed windows never changing
@@ -17,7 +17,7 @@ public record TableRole(
         Optional<String> store,
         Delivery delivery,
         boolean sendsOldValues,
-        Optional<UnforwardedUpdates> heldBack,
+        Optional<UnforwardedUpdates> unforwarded,
         boolean ofVersions,
         OptionalLong timeToLiveMs,
         boolean needsFinalWindows) {

@@ -45,7 +45,7 @@ public abstract sealed class TableUpdates<K, V> {
     }
 
     /** Registers this table's pending updates, if it caches any, for joins to consult. */
-    public void enter(UnforwardedUpdates heldBack, StateStore store) {}
+    public void enter(UnforwardedUpdates unforwarded, StateStore store) {}
 
     /** Returns whether {@link #send} makes use of the old value. */
     abstract boolean usesOldValue();
@@ -92,8 +92,8 @@ public abstract sealed class TableUpdates<K, V> {
         }
 
         @Override
-        public void enter(UnforwardedUpdates heldBack, StateStore store) {
-            heldBack.enter(store, pending);
+        public void enter(UnforwardedUpdates unforwarded, StateStore store) {
+            unforwarded.enter(store, pending);
         }
 
         @Override

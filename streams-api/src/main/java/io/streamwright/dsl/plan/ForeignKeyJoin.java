@@ -30,7 +30,7 @@ public record ForeignKeyJoin(
         implements TableNode {
 
     /** The node, topic and store names of the join's three stages. */
-    public record Names(Registration registration, Answering answering, Response response) {}
+    public record Names(Registration registration, Responder responder, Response response) {}
 
     /**
      * The names of the stage that sends subscriptions.
@@ -48,7 +48,7 @@ public record ForeignKeyJoin(
      * @param one the processor that responds to a new subscription
      * @param all the processor that notifies all subscribers of a changed row
      */
-    public record Answering(String store, String keep, String one, String all) {}
+    public record Responder(String store, String keep, String one, String all) {}
 
     /**
      * The names of the stage that delivers responses.

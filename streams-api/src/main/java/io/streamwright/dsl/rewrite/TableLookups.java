@@ -66,13 +66,13 @@ public final class TableLookups {
         }
         Optional<Materialization> store = roles.storeOf(table);
         if (store.isPresent()) {
-            UnforwardedUpdates heldBack = roles.heldBack();
+            UnforwardedUpdates unforwarded = roles.unforwarded();
             String name = store.get().storeName();
             TableLookup<Object, Object> rows =
-                    TableLookup.in(name, heldBack, store.get().timeToLiveMs());
+                    TableLookup.in(name, unforwarded, store.get().timeToLiveMs());
             return table.closing()
                     .filter(WindowClosing::emitsFinal)
-                    .map(closing -> rows.emittedOnClose(new WindowedTable(name, closing), heldBack))
+                    .map(closing -> rows.emittedOnClose(new WindowedTable(name, closing), unforwarded))
                     .orElse(rows);
         }
         if (table instanceof TableTransform transform) {
@@ -80,7 +80,7 @@ public final class TableLookups {
         }
         if (table instanceof Suppression suppression) {
             return lookup(suppression.parents().get(0))
-                    .heldBackIn(suppression.rule().store());
+                    .unforwardedIn(suppression.rule().store());
         }
         if (table instanceof TableJoin join) {
             return lookup(join.left()).joinedWith(lookup(join.right()), join.type(), joinerOf(join));

@@ -34,7 +34,7 @@ public final class TableRoles {
     private final Set<Integer> knowing = new HashSet<>();
     private final Set<Integer> lookedUp = new HashSet<>();
     private final Set<String> finalWindowStores = new HashSet<>();
-    private final UnforwardedUpdates heldBack = new UnforwardedUpdates();
+    private final UnforwardedUpdates unforwarded = new UnforwardedUpdates();
 
     private TableRoles(Plan plan) {
         this.plan = plan;
@@ -59,7 +59,7 @@ public final class TableRoles {
                 store.map(Materialization::storeName),
                 store.map(Materialization::cached).orElse(false) ? Delivery.WITH_COMMIT : Delivery.EACH,
                 sending.contains(table.id()) || knowing.contains(table.id()),
-                lookedUp.contains(table.id()) ? Optional.of(heldBack) : Optional.empty(),
+                lookedUp.contains(table.id()) ? Optional.of(unforwarded) : Optional.empty(),
                 table.parents().stream()
                         .anyMatch(parent -> TableVersions.historyRetentionMs(plan::node, parent)
                                 .isPresent()),
@@ -74,8 +74,8 @@ public final class TableRoles {
     }
 
     /** Returns the registry of cached updates that tables have not yet emitted. */
-    public UnforwardedUpdates heldBack() {
-        return heldBack;
+    public UnforwardedUpdates unforwarded() {
+        return unforwarded;
     }
 
     private void takeIn(PlanNode node) {

@@ -45,7 +45,7 @@ public final class CommittedScan {
                     advancedAtNanos = Clock.system().nanoTime();
                 }
                 if (Clock.system().nanoTime() - advancedAtNanos > MAX_STALL.toNanos()) {
-                    throw new TimeoutException("reading " + partition + " stands at offset "
+                    throw new TimeoutException("reading " + partition + " is stalled at offset "
                             + reader.position(partition) + " of " + endOffset
                             + ": a transaction is open there, or the brokers do not respond; try again");
                 }

@@ -19,31 +19,31 @@ import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
  * <p>Instantiated by the consumer of a {@link KafkaMembership}, and confined to that membership's thread.
  */
 public final class GroupAssignor implements ConsumerPartitionAssignor, Configurable {
-    /** The setting that holds the {@link Rounds} of the consumer's member. */
-    static final String ROUNDS = "streamwright.member.rebalances";
+    /** The setting that holds the {@link Rebalances} of the consumer's member. */
+    static final String REBALANCES = "streamwright.member.rebalances";
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    private Rounds rounds = new Unconfigured();
+    private Rebalances rebalances = new Unconfigured();
 
     /** Called by the consumer. */
     public GroupAssignor() {}
 
     @Override
     public void configure(Map<String, ?> configs) {
-        if (configs.get(ROUNDS) instanceof Rounds given) {
-            rounds = given;
+        if (configs.get(REBALANCES) instanceof Rebalances given) {
+            rebalances = given;
         }
     }
 
     @Override
     public String name() {
-        return rounds.protocol();
+        return rebalances.protocol();
     }
 
     @Override
     public ByteBuffer subscriptionUserData(Set<String> topics) {
-        return ByteBuffer.wrap(rounds.introduce());
+        return ByteBuffer.wrap(rebalances.introduce());
     }
 
     @Override
@@ -53,7 +53,8 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
                 .groupSubscription()
                 .forEach((member, subscription) -> introductions.put(member, bytes(subscription.userData())));
         Map<String, Assignment> assignments = new HashMap<>();
-        rounds.lead(introductions)
+        rebalances
+                .lead(introductions)
                 .forEach((member, part) -> assignments.put(member, new Assignment(List.of(), ByteBuffer.wrap(part))));
         return new GroupAssignment(assignments);
     }
@@ -67,11 +68,11 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
 
     @Override
     public void onAssignment(Assignment assignment, ConsumerGroupMetadata metadata) {
-        rounds.assigned(metadata, bytes(assignment.userData()));
+        rebalances.assigned(metadata, bytes(assignment.userData()));
     }
 
     /** A member's rebalance callbacks, mirroring {@link GroupParticipant}. Called on the membership thread. */
-    interface Rounds {
+    interface Rebalances {
 
         /** Returns the assignment protocol name, which all members of a group must share. */
         String protocol();
@@ -87,7 +88,7 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
     }
 
     /** Rejects use of the assignor in a consumer that Streamwright did not create. */
-    private static final class Unconfigured implements Rounds {
+    private static final class Unconfigured implements Rebalances {
         @Override
         public String protocol() {
             return "streamwright";

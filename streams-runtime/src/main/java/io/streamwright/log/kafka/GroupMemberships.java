@@ -32,7 +32,7 @@ final class GroupMemberships implements AutoCloseable {
     private final KafkaLogSettings settings;
     private final Admin admin;
     private final Clock clock;
-    private final Map<String, Seat> taken = new ConcurrentHashMap<>();
+    private final Map<String, Membership> taken = new ConcurrentHashMap<>();
 
     GroupMemberships(KafkaLogSettings settings, Admin admin, Clock clock) {
         this.settings = settings;
@@ -55,27 +55,27 @@ final class GroupMemberships implements AutoCloseable {
         return take(options, new MemberRebalances("streamwright", participant), false);
     }
 
-    private GroupMembership take(MemberOptions options, MemberRebalances rounds, boolean alone) {
+    private GroupMembership take(MemberOptions options, MemberRebalances rebalances, boolean exclusive) {
         String groupId = options.groupId();
         if (groupId.isEmpty()) {
             throw new InvalidGroupIdException("empty group id");
         }
-        Seat seat = new Seat();
-        if (taken.putIfAbsent(groupId, seat) != null) {
+        Membership entry = new Membership();
+        if (taken.putIfAbsent(groupId, entry) != null) {
             throw full(groupId, "this client is a member itself");
         }
         boolean done = false;
         try {
-            seat.identity = Optional.ofNullable(options.home()).flatMap(MemberIdentity::in);
-            Optional<String> instanceId = instanceId(seat);
-            if (alone) {
+            entry.identity = Optional.ofNullable(options.home()).flatMap(MemberIdentity::in);
+            Optional<String> instanceId = instanceId(entry);
+            if (exclusive) {
                 requireFree(groupId, instanceId);
             }
             OtherMembers others = new OtherMembers(groupId, () -> membersOf(groupId), settings.sessionTimeout(), clock);
             KafkaMembership membership = KafkaMembership.join(
-                    settings, admin, options, instanceId, rounds, others, () -> leave(groupId, seat));
-            seat.membership = Optional.of(membership);
-            if (!alone && instanceId.isPresent()) {
+                    settings, admin, options, instanceId, rebalances, others, () -> leave(groupId, entry));
+            entry.membership = Optional.of(membership);
+            if (!exclusive && instanceId.isPresent()) {
                 // The broker may have returned the assignment of the previous incarnation, which may have crashed
                 // during a task migration.
                 membership.requestRound();
@@ -84,16 +84,16 @@ final class GroupMemberships implements AutoCloseable {
             return membership;
         } finally {
             if (!done) {
-                leave(groupId, seat);
+                leave(groupId, entry);
             }
         }
     }
 
     /** A configured {@code group.instance.id} takes precedence over the stored one. */
-    private Optional<String> instanceId(Seat seat) {
+    private Optional<String> instanceId(Membership entry) {
         Object configured = settings.member("", Optional.empty()).get(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG);
         return configured == null
-                ? seat.identity.map(MemberIdentity::instanceId)
+                ? entry.identity.map(MemberIdentity::instanceId)
                 : Optional.of(String.valueOf(configured));
     }
 
@@ -106,7 +106,7 @@ final class GroupMemberships implements AutoCloseable {
                     .map(member -> member.clientId() + " on host " + member.host())
                     .collect(Collectors.joining(", "));
         } catch (ApiException notTold) {
-            return "(the brokers do not say who: " + notTold.getMessage() + ")";
+            return "(the group could not be described: " + notTold.getMessage() + ")";
         }
     }
 
@@ -127,26 +127,26 @@ final class GroupMemberships implements AutoCloseable {
     }
 
     private static GroupMaxSizeReachedException full(String groupId, String who) {
-        return new GroupMaxSizeReachedException("group " + groupId + " has a member, and one at a time can be at work: "
-                + who + "; close it first, or use another application id; if it has died, its place is free when its"
-                + " session.timeout.ms is over, and at once for whoever is started with its state.dir");
+        return new GroupMaxSizeReachedException("group " + groupId + " allows one active member and already has one: "
+                + who + "; close it first, or use another application id; if it has crashed, wait for its "
+                + "session.timeout.ms, or start with its state.dir to replace it at once");
     }
 
-    private void leave(String groupId, Seat seat) {
-        if (seat.left.compareAndSet(false, true)) {
-            taken.remove(groupId, seat);
-            seat.identity.ifPresent(MemberIdentity::close);
+    private void leave(String groupId, Membership entry) {
+        if (entry.left.compareAndSet(false, true)) {
+            taken.remove(groupId, entry);
+            entry.identity.ifPresent(MemberIdentity::close);
         }
     }
 
     /** Closes all memberships of this client. */
     @Override
     public void close() {
-        taken.values().forEach(seat -> seat.membership.ifPresent(KafkaMembership::close));
+        taken.values().forEach(entry -> entry.membership.ifPresent(KafkaMembership::close));
     }
 
     /** The resources of one membership, set by the joining thread. */
-    private static final class Seat {
+    private static final class Membership {
         private final AtomicBoolean left = new AtomicBoolean();
         // Volatile: read by the thread that closes the client.
         private volatile Optional<MemberIdentity> identity = Optional.empty();

@@ -64,7 +64,8 @@ final class KafkaFailures {
         RuntimeException failure = of(thrown);
         return failure instanceof RetriableException
                 ? LogErrors.abortable(
-                        what + " could not be written, and the producer has given up: " + failure.getMessage(), failure)
+                        what + " could not be written, and the producer is in a fatal state: " + failure.getMessage(),
+                        failure)
                 : failure;
     }
 
@@ -76,7 +77,7 @@ final class KafkaFailures {
         RuntimeException failure = of(thrown);
         if (failure instanceof TransactionAbortableException || failure instanceof IllegalStateException) {
             ProducerFencedException ended = new ProducerFencedException("producer of " + transactionalId
-                    + " cannot abort any more, open the id anew: " + failure.getMessage());
+                    + " cannot abort any more, reopen the transactional id: " + failure.getMessage());
             ended.initCause(failure);
             return ended;
         }
@@ -84,18 +85,18 @@ final class KafkaFailures {
     }
 
     /** Waits for one entry of an admin result, unwrapping any failure. */
-    static <K, T> T await(Map<K, KafkaFuture<T>> answers, K about) {
-        KafkaFuture<T> answer = answers.get(about);
-        if (answer == null) {
-            throw new IllegalStateException("the admin client has no answer about " + about);
+    static <K, T> T await(Map<K, KafkaFuture<T>> results, K about) {
+        KafkaFuture<T> result = results.get(about);
+        if (result == null) {
+            throw new IllegalStateException("the admin client returned no result for " + about);
         }
-        return await(answer);
+        return await(result);
     }
 
     /** Waits for a result, unwrapping any failure. */
-    static <T> T await(KafkaFuture<T> answer) {
+    static <T> T await(KafkaFuture<T> result) {
         try {
-            return answer.get();
+            return result.get();
         } catch (ExecutionException | InterruptedException failure) {
             throw of(failure);
         }

@@ -50,7 +50,7 @@ final class KafkaLogClient implements LogClient {
     private final Admin admin;
     private final KafkaTopics topics;
     private final TopicLimits limits;
-    private final GroupMemberships seats;
+    private final GroupMemberships memberships;
     private final TransactionEnds ends;
     private final BlockingCalls blockingCalls;
     private final Set<KafkaReader> readers = ConcurrentHashMap.newKeySet();
@@ -78,7 +78,7 @@ final class KafkaLogClient implements LogClient {
                 ends,
                 clock);
         this.limits = new TopicLimits(topics);
-        this.seats = new GroupMemberships(settings, admin, clock);
+        this.memberships = new GroupMemberships(settings, admin, clock);
 
         this.blockingCalls = new BlockingCalls(settings.clientName() + "-calls");
     }
@@ -98,8 +98,7 @@ final class KafkaLogClient implements LogClient {
         } catch (KafkaException failure) {
             RuntimeException cause = KafkaFailures.of(failure);
             if (cause instanceof ConfigException) {
-                throw new InvalidConfigurationException(
-                        what + " of Kafka cannot be made: " + cause.getMessage(), failure);
+                throw new InvalidConfigurationException(what + " could not be created: " + cause.getMessage(), failure);
             }
             throw cause;
         }
@@ -143,18 +142,18 @@ final class KafkaLogClient implements LogClient {
         ProducerSizing sizing = new ProducerSizing(
                 Runtime.getRuntime().maxMemory(), options.load().writers(), partitions, limits.leastMessageBytes());
         Map<String, Object> config = settings.producer(options, sizing);
-        AclFailures rights = AclFailures.of(config);
+        AclFailures acls = AclFailures.of(config);
         Producer<byte[], byte[]> producer = make("a producer", () -> new KafkaProducer<byte[], byte[]>(config));
         try {
             producer.initTransactions();
         } catch (RuntimeException failure) {
             producer.close(Duration.ZERO);
-            throw rights.explainTransactionalId(
+            throw acls.explainTransactionalId(
                     new OpenFailures(topics.settings(), options).of(failure), options.transactionalId());
         }
         KafkaWriter writer = new KafkaWriter(
                 producer,
-                rights,
+                acls,
                 options,
                 RecordLimits.of(limits, config),
                 new SendWindow(settings.sendWindowBytes(sizing), KafkaLogSettings.maxBlockMs(config)),
@@ -170,30 +169,30 @@ final class KafkaLogClient implements LogClient {
     @Override
     public GroupMembership join(MemberOptions options) {
         checkOpen();
-        return seats.take(options);
+        return memberships.take(options);
     }
 
     @Override
     public GroupMembership join(MemberOptions options, GroupParticipant participant) {
         checkOpen();
-        return seats.share(options, participant);
+        return memberships.share(options, participant);
     }
 
     @Override
     public ClientInstanceIds clientInstanceIds(Duration timeout) {
         checkOpen();
-        InstanceIdRequest question = new InstanceIdRequest(clock, timeout);
+        InstanceIdRequest request = new InstanceIdRequest(clock, timeout);
         Map<String, Uuid> consumers = new HashMap<>();
         readers.stream()
-                .filter(KafkaReader::isAtWork)
-                .forEach(reader -> question.ask(reader.clientId(), reader::instanceId)
+                .filter(KafkaReader::isRunning)
+                .forEach(reader -> request.ask(reader.clientId(), reader::instanceId)
                         .ifPresent(id -> consumers.put(reader.clientId(), id)));
         Map<String, Uuid> producers = new HashMap<>();
         writers.stream()
                 .filter(writer -> !writer.isClosed())
-                .forEach(writer -> question.ask(writer.transactionalId(), writer::instanceId)
+                .forEach(writer -> request.ask(writer.transactionalId(), writer::instanceId)
                         .ifPresent(id -> producers.put(writer.transactionalId(), id)));
-        return new InstanceIds(question.ask("admin", admin::clientInstanceId), consumers, producers);
+        return new InstanceIds(request.ask("admin", admin::clientInstanceId), consumers, producers);
     }
 
     private void checkOpen() {
@@ -208,7 +207,7 @@ final class KafkaLogClient implements LogClient {
             return;
         }
         List<Runnable> steps = new ArrayList<>();
-        steps.add(seats::close);
+        steps.add(memberships::close);
         readers.forEach(reader -> steps.add(reader::closeFromOutside));
         writers.forEach(writer -> steps.add(writer::close));
         steps.add(blockingCalls::close);

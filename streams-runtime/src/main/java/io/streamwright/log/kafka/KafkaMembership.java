@@ -47,16 +47,16 @@ final class KafkaMembership implements GroupMembership {
     private static final Duration LEAVE_LIMIT = Duration.ofSeconds(5);
     private static final long RETRY_MS = 500;
     /** How long to wait for the group leader to compute the assignment. */
-    private static final Duration ROUND_LIMIT = Duration.ofSeconds(5);
+    private static final Duration REBALANCE_LIMIT = Duration.ofSeconds(5);
     /** Matches no topic, so that a member without topics can still subscribe and join. */
     private static final Pattern NO_TOPIC = Pattern.compile("(?!)");
 
     private final Admin admin;
     private final MemberOptions options;
-    private final MemberRebalances rounds;
+    private final MemberRebalances rebalances;
     private final OtherMembers others;
     private final Consumer<byte[], byte[]> consumer;
-    private final AclFailures rights;
+    private final AclFailures acls;
     private final Runnable onClose;
     private final LoopThread thread;
     // Volatile: written by the membership thread.
@@ -69,19 +69,19 @@ final class KafkaMembership implements GroupMembership {
             Map<String, Object> config,
             Admin admin,
             MemberOptions options,
-            MemberRebalances rounds,
+            MemberRebalances rebalances,
             OtherMembers others,
             Runnable onClose,
             String threadName) {
         this.admin = admin;
         this.options = options;
-        this.rounds = rounds;
+        this.rebalances = rebalances;
         this.others = others;
         this.onClose = onClose;
         config.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, List.of(GroupAssignor.class.getName()));
-        config.put(GroupAssignor.ROUNDS, rounds);
+        config.put(GroupAssignor.REBALANCES, rebalances);
         this.consumer = ClassLoading.call(() -> new KafkaConsumer<byte[], byte[]>(config));
-        this.rights = AclFailures.of(config);
+        this.acls = AclFailures.of(config);
         this.thread = LoopThread.start(threadName, this::run);
     }
 
@@ -98,14 +98,14 @@ final class KafkaMembership implements GroupMembership {
             Admin admin,
             MemberOptions options,
             Optional<String> instanceId,
-            MemberRebalances rounds,
+            MemberRebalances rebalances,
             OtherMembers others,
             Runnable onClose) {
         KafkaMembership membership = new KafkaMembership(
                 settings.member(options.groupId(), instanceId),
                 admin,
                 options,
-                rounds,
+                rebalances,
                 others,
                 onClose,
                 settings.clientName() + "-member");
@@ -125,7 +125,7 @@ final class KafkaMembership implements GroupMembership {
     private void awaitJoined() throws ExecutionException, InterruptedException, java.util.concurrent.TimeoutException {
         while (true) {
             try {
-                var unused = rounds.joined().get(JOIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+                var unused = rebalances.joined().get(JOIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
                 return;
             } catch (java.util.concurrent.TimeoutException late) {
                 if (!others.isWaiting()) {
@@ -150,14 +150,14 @@ final class KafkaMembership implements GroupMembership {
             while (goesOn && !closing) {
                 goesOn = step();
             }
-            leaves = !(keepsPlace && rounds.place().groupInstanceId().isPresent());
+            leaves = !(keepsPlace && rebalances.place().groupInstanceId().isPresent());
         } catch (Throwable failure) {
             leaves = !(failure instanceof FencedInstanceIdException);
             LOG.error(
                     "membership of group {} has ended, transactions with its offsets are refused from now on",
                     options.groupId(),
                     failure);
-            rounds.fail(failure instanceof RuntimeException known ? known : new KafkaException(failure));
+            rebalances.fail(failure instanceof RuntimeException known ? known : new KafkaException(failure));
         }
         ended = true;
         leave(leaves);
@@ -166,21 +166,21 @@ final class KafkaMembership implements GroupMembership {
     /** Polls once and returns whether to continue. */
     private boolean step() {
         try {
-            if (rounds.isRoundWanted()) {
-                consumer.enforceRebalance("a member has something to be decided");
+            if (rebalances.isRebalanceWanted()) {
+                consumer.enforceRebalance("a member requested a new assignment");
             }
             consumer.poll(POLL);
             if (consumer.groupMetadata().generationId() >= 0) {
                 others.gone();
             }
-            rounds.throwRefusal();
+            rebalances.throwRefusal();
         } catch (WakeupException woken) {
             return true; // the next iteration sees the close or rebalance request
         } catch (InconsistentGroupProtocolException refusal) {
             others.met(refusal);
             Pause.forMs(RETRY_MS);
         } catch (RetriableException failure) {
-            LOG.warn("member of group {} tries again: {}", options.groupId(), failure.toString());
+            LOG.warn("member of group {} retries: {}", options.groupId(), failure.toString());
             Pause.forMs(RETRY_MS);
         } catch (AuthorizationException failure) {
             return isAskedAgain(failure);
@@ -189,12 +189,12 @@ final class KafkaMembership implements GroupMembership {
     }
 
     private boolean isAskedAgain(AuthorizationException failure) {
-        RuntimeException explained = rights.explainGroup(
-                rights.explainTopic(failure, AclOperation.DESCRIBE, options.topics()), options.groupId());
-        if (!rounds.refused(explained)) {
+        RuntimeException explained = acls.explainGroup(
+                acls.explainTopic(failure, AclOperation.DESCRIBE, options.topics()), options.groupId());
+        if (!rebalances.refused(explained)) {
             return false;
         }
-        LOG.warn("member of group {} asks again: {}", options.groupId(), explained.toString());
+        LOG.warn("member of group {} retries its request: {}", options.groupId(), explained.toString());
         Pause.forMs(RETRY_MS);
         return true;
     }
@@ -207,7 +207,7 @@ final class KafkaMembership implements GroupMembership {
                 VersionedCalls.close(consumer, LEAVE_LIMIT);
             }
         } catch (RuntimeException failure) {
-            LOG.warn("member of group {} has left without an answer", options.groupId(), failure);
+            LOG.warn("member of group {} could not leave cleanly", options.groupId(), failure);
         }
     }
 
@@ -215,7 +215,7 @@ final class KafkaMembership implements GroupMembership {
     @SuppressWarnings("removal") // only this constructor can convert a membership wrapped by a test
     static ConsumerGroupMetadata metadataOf(GroupMembership membership) {
         return membership instanceof KafkaMembership own
-                ? own.rounds.place()
+                ? own.rebalances.place()
                 : new ConsumerGroupMetadata(
                         membership.groupId(), membership.generation(), membership.memberId(), Optional.empty());
     }
@@ -228,9 +228,9 @@ final class KafkaMembership implements GroupMembership {
      */
     static RuntimeException refusal(
             GroupMembership membership, ConsumerGroupMetadata sent, CommitFailedException refused) {
-        if (membership instanceof KafkaMembership own && own.rounds.hasGoneOnFrom(sent, ROUND_LIMIT)) {
+        if (membership instanceof KafkaMembership own && own.rebalances.hasGoneOnFrom(sent, REBALANCE_LIMIT)) {
             RebalanceInProgressException overtaken =
-                    new RebalanceInProgressException("a round of group " + sent.groupId()
+                    new RebalanceInProgressException("a rebalance of group " + sent.groupId()
                             + " has overtaken the transaction: it was sent in generation " + sent.generationId()
                             + ", and the group is in " + own.generation());
             overtaken.initCause(refused);
@@ -246,28 +246,28 @@ final class KafkaMembership implements GroupMembership {
 
     @Override
     public String memberId() {
-        return rounds.place().memberId();
+        return rebalances.place().memberId();
     }
 
     @Override
     public int generation() {
-        return rounds.place().generationId();
+        return rebalances.place().generationId();
     }
 
     @Override
     public void requestRound() {
-        rounds.want();
+        rebalances.want();
         consumer.wakeup();
     }
 
     @Override
     public void confirm(int usedGeneration) {
         if (ended) {
-            throw new CommitFailedException(
-                    "this is no member of group " + groupId() + " any more: its place may be another's");
+            throw new CommitFailedException("this instance is not a member of group " + groupId()
+                    + " any more: its tasks may have been reassigned");
         }
         if (generation() <= usedGeneration) {
-            if (!rounds.isRoundWanted()) {
+            if (!rebalances.isRebalanceWanted()) {
                 requestRound();
             }
             throw new TimeoutException("group " + groupId()
@@ -290,7 +290,7 @@ final class KafkaMembership implements GroupMembership {
         closing = true;
         consumer.wakeup();
         if (!thread.join(LEAVE_LIMIT.plus(LEAVE_LIMIT))) {
-            LOG.warn("member of group {} has not left in time; its session will end by itself", options.groupId());
+            LOG.warn("member of group {} has not left in time; its session will time out", options.groupId());
         }
         onClose.run();
     }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class KafkaReader implements LogReader {
     private final Consumer<byte[], byte[]> consumer;
     private final String clientId;
-    private final AclFailures rights;
+    private final AclFailures acls;
     private final boolean intercepted;
     private final DeletedTopics deletedTopics;
     private final Runnable onClose;
@@ -57,7 +57,7 @@ final class KafkaReader implements LogReader {
 
     private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
     // Volatile: set by the owner, read when client instance ids are fetched.
-    private volatile boolean atWork;
+    private volatile boolean running;
     // Volatile: set by the thread that closes the log, read by the owner.
     private volatile boolean closed;
 
@@ -74,7 +74,7 @@ final class KafkaReader implements LogReader {
             Runnable onClose) {
         this.consumer = consumer;
         this.clientId = String.valueOf(config.get(ConsumerConfig.CLIENT_ID_CONFIG));
-        this.rights = AclFailures.of(config);
+        this.acls = AclFailures.of(config);
         this.intercepted = config.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
         this.deletedTopics = deletedTopics;
         this.onClose = onClose;
@@ -85,8 +85,8 @@ final class KafkaReader implements LogReader {
     }
 
     /** Returns whether the consumer has partitions; otherwise it contacts no broker. Thread-safe. */
-    boolean isAtWork() {
-        return atWork;
+    boolean isRunning() {
+        return running;
     }
 
     /** Returns the consumer's client instance id. Thread-safe. */
@@ -104,7 +104,7 @@ final class KafkaReader implements LogReader {
         positions.keySet().retainAll(assigned);
         stableEnds.keySet().retainAll(assigned);
         consumer.assign(positions.keySet());
-        atWork = !positions.isEmpty();
+        running = !positions.isEmpty();
     }
 
     private void checkOpen() {
@@ -131,7 +131,7 @@ final class KafkaReader implements LogReader {
             }
         }
         consumer.seek(partition, offset);
-        atWork = true;
+        running = true;
     }
 
     private void requireAssigned(TopicPartition partition) {
@@ -197,7 +197,7 @@ final class KafkaReader implements LogReader {
             deletedTopics.forget(outOfRange.partitions());
             throw outOfRange;
         } catch (TopicAuthorizationException refused) {
-            throw rights.explainTopic(refused, AclOperation.READ, refused.unauthorizedTopics());
+            throw acls.explainTopic(refused, AclOperation.READ, refused.unauthorizedTopics());
         }
         // An interceptor may drop the next offsets, without which no reader would get past a final marker.
         Map<TopicPartition, OffsetAndMetadata> nextOffsets = intercepted && polled.isEmpty()

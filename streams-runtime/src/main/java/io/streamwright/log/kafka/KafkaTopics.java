@@ -59,7 +59,7 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
  * Implements topic and offset operations with Kafka's admin client. Thread-safe.
  *
  * @param contact checks connectivity before the first request
- * @param rights explains the admin client's authorization failures
+ * @param acls explains the admin client's authorization failures
  * @param replicationFactor for new topics; empty for the broker's default
  * @param ends waits for this client's transactions to become visible
  */
@@ -67,7 +67,7 @@ record KafkaTopics(
         Admin admin,
         ConnectionCheck contact,
         BrokerSettings settings,
-        AclFailures rights,
+        AclFailures acls,
         Optional<Short> replicationFactor,
         TransactionEnds ends,
         Clock clock)
@@ -134,7 +134,7 @@ record KafkaTopics(
         } catch (UnknownTopicOrPartitionException none) {
             throw new UnknownTopicOrPartitionException("topic " + topic + " does not exist", none);
         } catch (TopicAuthorizationException refused) {
-            throw rights.explainTopic(refused, AclOperation.DESCRIBE, Set.of(topic));
+            throw acls.explainTopic(refused, AclOperation.DESCRIBE, Set.of(topic));
         }
     }
 
@@ -160,9 +160,9 @@ record KafkaTopics(
         try {
             await(admin.createTopics(Set.of(topic)).all());
         } catch (TopicAuthorizationException refused) {
-            throw rights.explainTopic(refused, AclOperation.CREATE, Set.of(spec.name()));
+            throw acls.explainTopic(refused, AclOperation.CREATE, Set.of(spec.name()));
         }
-        awaitHeard(
+        awaitMetadata(
                 () -> hasLeaders(spec),
                 "topic " + spec.name() + " was created, but not all of its partitions have a leader");
     }
@@ -179,7 +179,7 @@ record KafkaTopics(
             await(admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), changes))
                     .all());
         } catch (TopicAuthorizationException refused) {
-            throw rights.explainTopic(refused, AclOperation.ALTER_CONFIGS, Set.of(topic));
+            throw acls.explainTopic(refused, AclOperation.ALTER_CONFIGS, Set.of(topic));
         }
         // Brokers normalize values, so a change that succeeded may never show: the wait is short and cannot fail.
         if (!before.entrySet().containsAll(set.entrySet()) || !Collections.disjoint(before.keySet(), remove)) {
@@ -197,13 +197,13 @@ record KafkaTopics(
         try {
             await(admin.deleteTopics(Set.of(topic)).all());
         } catch (TopicAuthorizationException refused) {
-            throw rights.explainTopic(refused, AclOperation.DELETE, Set.of(topic));
+            throw acls.explainTopic(refused, AclOperation.DELETE, Set.of(topic));
         }
-        awaitHeard(() -> !names().contains(topic), "topic " + topic + " was deleted, but brokers still know it");
+        awaitMetadata(() -> !names().contains(topic), "topic " + topic + " was deleted, but brokers still know it");
     }
 
     /** Waits for a topic creation or deletion to propagate from the controller to the brokers. */
-    private void awaitHeard(BooleanSupplier propagated, String otherwise) {
+    private void awaitMetadata(BooleanSupplier propagated, String otherwise) {
         if (!pollUntil(propagated, CREATION_LIMIT)) {
             throw new TimeoutException(otherwise + " after " + CREATION_LIMIT.toSeconds() + " s");
         }
@@ -299,11 +299,11 @@ record KafkaTopics(
         requireExisting(partitions);
         Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
         partitions.forEach(partition -> asked.put(partition, which));
-        ListOffsetsResult answer = admin.listOffsets(asked, new ListOffsetsOptions(isolation));
+        ListOffsetsResult result = admin.listOffsets(asked, new ListOffsetsOptions(isolation));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         asked.keySet()
                 .forEach(partition -> offsets.put(
-                        partition, await(answer.partitionResult(partition)).offset()));
+                        partition, await(result.partitionResult(partition)).offset()));
         return offsets;
     }
 
@@ -325,17 +325,17 @@ record KafkaTopics(
         if (partitions.isEmpty()) {
             return Map.of();
         }
-        Map<TopicPartition, OffsetAndMetadata> answer = told(groupId, partitions);
+        Map<TopicPartition, OffsetAndMetadata> result = told(groupId, partitions);
         // A partition without an offset maps to null; one for which the broker returned an error is absent.
-        Set<TopicPartition> untold = new HashSet<>(partitions);
-        untold.removeAll(answer.keySet());
-        if (!untold.isEmpty()) {
-            requireExisting(untold);
-            throw new UnstableOffsetCommitException("offsets of group " + groupId + " for " + untold
+        Set<TopicPartition> unstable = new HashSet<>(partitions);
+        unstable.removeAll(result.keySet());
+        if (!unstable.isEmpty()) {
+            requireExisting(unstable);
+            throw new UnstableOffsetCommitException("offsets of group " + groupId + " for " + unstable
                     + " depend on a transaction that is not decided yet: try again");
         }
         Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
-        answer.forEach((partition, offset) -> {
+        result.forEach((partition, offset) -> {
             if (offset != null) {
                 committed.put(partition, new OffsetAndMetadata(offset.offset(), offset.metadata()));
             }
@@ -350,7 +350,7 @@ record KafkaTopics(
                             new ListConsumerGroupOffsetsOptions().requireStable(true))
                     .partitionsToOffsetAndMetadata(groupId));
         } catch (GroupAuthorizationException refused) {
-            throw rights.explainGroup(refused, groupId);
+            throw acls.explainGroup(refused, groupId);
         }
     }
 
@@ -362,7 +362,7 @@ record KafkaTopics(
             offsets.values().removeIf(Objects::isNull);
             return offsets;
         } catch (GroupAuthorizationException refused) {
-            throw rights.explainGroup(refused, groupId);
+            throw acls.explainGroup(refused, groupId);
         }
     }
 
@@ -382,7 +382,7 @@ record KafkaTopics(
         try {
             await(admin.deleteRecords(asked).all());
         } catch (TopicAuthorizationException refused) {
-            throw rights.explainTopic(
+            throw acls.explainTopic(
                     refused,
                     AclOperation.DELETE,
                     offsets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));

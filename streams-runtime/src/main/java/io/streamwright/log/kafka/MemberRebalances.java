@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Rebalances run on the membership thread; other threads use only volatile or atomic fields.
  */
-final class MemberRebalances implements GroupAssignor.Rounds {
+final class MemberRebalances implements GroupAssignor.Rebalances {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRebalances.class);
 
     private final String protocol;
@@ -90,7 +90,7 @@ final class MemberRebalances implements GroupAssignor.Rounds {
     }
 
     /** Returns whether a requested rebalance has yet to start. */
-    boolean isRoundWanted() {
+    boolean isRebalanceWanted() {
         if (wanted.get() <= covered && participant.wantsRound()) {
             want();
         }

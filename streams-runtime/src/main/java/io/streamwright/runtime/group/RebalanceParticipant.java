@@ -126,14 +126,14 @@ public final class RebalanceParticipant implements GroupParticipant {
         leader.lead(states).forEach((member, assignment) -> {
             MemberState state = Objects.requireNonNull(states.get(member), () -> "no member " + member);
             assignments.put(
-                    member, GroupFormat.write(assignment, state.instance().program()));
+                    member, GroupFormat.write(assignment, state.instance().fingerprint()));
         });
         return assignments;
     }
 
     @Override
     public synchronized void assigned(int newGeneration, byte[] bytes) {
-        Optional<MemberAssignment> assignment = GroupFormat.readPart(bytes, leader.program());
+        Optional<MemberAssignment> assignment = GroupFormat.readPart(bytes, leader.fingerprint());
         if (assignment.isPresent()) {
             apply(newGeneration, assignment.get());
             return;
@@ -168,9 +168,9 @@ public final class RebalanceParticipant implements GroupParticipant {
                 applicationId,
                 assignment.active(),
                 assignment.standby());
-        nextRebalanceNanos = assignment.nextRound().isZero()
+        nextRebalanceNanos = assignment.nextRebalance().isZero()
                 ? OptionalLong.empty()
-                : OptionalLong.of(clock.nanoTime() + assignment.nextRound().toNanos());
+                : OptionalLong.of(clock.nanoTime() + assignment.nextRebalance().toNanos());
         if (holder == null) {
             pending = assignment;
         } else {

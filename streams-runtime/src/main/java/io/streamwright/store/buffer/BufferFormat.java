@@ -96,8 +96,8 @@ public final class BufferFormat {
             throw new StoreInvariantException("the changelog of store " + store + " has an update at offset "
                     + record.offset() + " in format "
                     + (version == null ? "0" : Arrays.toString(version.value()))
-                    + ", only [3] is read: an old version of Kafka Streams wrote it. Let Kafka Streams run until it has passed on"
-                    + " what waits there, or reset the application");
+                    + ", only [3] is read: an old version of Kafka Streams wrote it. Let Kafka Streams run "
+                    + "until it has emitted the buffered records, or reset the application");
         }
     }
 

@@ -30,8 +30,8 @@ public final class RecordKeys implements StoreKeys {
             try (StoreIterator all = store.iterate(KeyRange.ALL, true)) {
                 if (all.isValid()) {
                     throw new StoreInvariantException(
-                            "store " + name + " was written by a program in which it was no buffer"
-                                    + " of a join: give the join another name, or reset the application");
+                            "store " + name + " was written by a topology in which it was not a buffer of a join: give"
+                                    + " the join another name, or reset the application");
                 }
             }
         }

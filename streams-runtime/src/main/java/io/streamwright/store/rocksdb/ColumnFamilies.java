@@ -46,7 +46,7 @@ final class ColumnFamilies implements AutoCloseable {
             stores.stream()
                     .map(StoreLayout::name)
                     .filter(store -> !RowTime.isIndex(store))
-                    .forEach(store -> options.ofProgram(STORE_PREFIX + store, store));
+                    .forEach(store -> options.custom(STORE_PREFIX + store, store));
             Set<String> names = names(directory, stores);
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
             for (String name : names) {

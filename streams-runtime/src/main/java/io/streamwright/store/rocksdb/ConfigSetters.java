@@ -70,8 +70,8 @@ final class ConfigSetters implements AutoCloseable {
         }
         RocksDBConfigSetter setter = newSetter(setterClass.get());
         StoreOptions options;
-        try (ColumnFamilyOptions house = RocksDbSettings.columnFamily(writeBufferBytes)) {
-            options = new StoreOptions(database, house);
+        try (ColumnFamilyOptions defaults = RocksDbSettings.columnFamily(writeBufferBytes)) {
+            options = new StoreOptions(database, defaults);
         }
         // Options does not expose the table format of the options it was built from.
         options.setTableFormatConfig(RocksDbSettings.tableFormat());

@@ -13,9 +13,9 @@ import org.rocksdb.DBOptions;
 final class FamilyOptions implements AutoCloseable {
     private final DBOptions database = RocksDbSettings.database();
     private final long writeBufferBytes;
-    private final ColumnFamilyOptions house;
-    private final ConfigSetters program;
-    private final Map<String, ColumnFamilyOptions> ofProgram = new HashMap<>();
+    private final ColumnFamilyOptions defaults;
+    private final ConfigSetters setters;
+    private final Map<String, ColumnFamilyOptions> custom = new HashMap<>();
 
     /**
      * Creates the default options.
@@ -23,18 +23,18 @@ final class FamilyOptions implements AutoCloseable {
      * @param configs the application's configuration, which may name a config setter
      */
     FamilyOptions(long writeBufferBytes, Map<String, Object> configs) {
-        this.program = new ConfigSetters(configs);
+        this.setters = new ConfigSetters(configs);
         this.writeBufferBytes = writeBufferBytes;
-        this.house = RocksDbSettings.columnFamily(writeBufferBytes);
+        this.defaults = RocksDbSettings.columnFamily(writeBufferBytes);
     }
 
     /** Applies the user's config setter, if any, to a store's column family. */
-    void ofProgram(String family, String store) {
-        ofProgram.put(family, program.of(store, database, writeBufferBytes));
+    void custom(String family, String store) {
+        custom.put(family, setters.of(store, database, writeBufferBytes));
     }
 
     ColumnFamilyOptions of(String family) {
-        return ofProgram.getOrDefault(family, house);
+        return custom.getOrDefault(family, defaults);
     }
 
     DBOptions database() {
@@ -53,10 +53,10 @@ final class FamilyOptions implements AutoCloseable {
     @Override
     public void close() {
         try {
-            program.close();
+            setters.close();
         } finally {
-            ofProgram.values().forEach(ColumnFamilyOptions::close);
-            house.close();
+            custom.values().forEach(ColumnFamilyOptions::close);
+            defaults.close();
             database.close();
         }
     }

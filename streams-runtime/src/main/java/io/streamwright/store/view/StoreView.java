@@ -85,7 +85,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
                     what() + " was closed meanwhile: its task has moved, or the application closes. Ask again");
         }
         if (released) {
-            throw new IllegalStateException(what() + " was asked after the question was answered");
+            throw new IllegalStateException(what() + " was used after its query had returned");
         }
     }
 

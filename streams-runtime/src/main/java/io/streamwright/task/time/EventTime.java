@@ -43,7 +43,7 @@ public final class EventTime {
     private final UpstreamMonitor monitor;
     private final Map<String, OutputProgress> outputs = new HashMap<>();
 
-    private WatermarkPlan plan;
+    private WatermarkLayout layout;
     private InputTimes inputs;
     private boolean mayBeThrottled;
     private boolean hasOneWriter;
@@ -74,20 +74,21 @@ public final class EventTime {
         this.taskTime = taskTime;
         this.clocks = clocks;
         this.monitor = monitor;
-        this.plan = monitor.plan();
-        this.inputs = new InputTimes(task, this.queues, plan, monitor.settings(), new SavedTimes());
-        Sets.intersection(plan.flow(task).outputTopics(), plan.trackedTopics())
+        this.layout = monitor.layout();
+        this.inputs = new InputTimes(task, this.queues, layout, monitor.settings(), new SavedTimes());
+        Sets.intersection(layout.flow(task).outputTopics(), layout.trackedTopics())
                 .forEach(topic -> outputs.put(topic, new OutputProgress(topic)));
     }
 
     /** Passes the name of each sink whose progress is tracked, with the object that it must report to. */
     public void forEachSink(BiConsumer<String, OutputProgress> action) {
-        outputs.forEach((topic, output) -> plan.flow(task).sinksOf(topic).forEach(sink -> action.accept(sink, output)));
+        outputs.forEach(
+                (topic, output) -> layout.flow(task).sinksOf(topic).forEach(sink -> action.accept(sink, output)));
     }
 
     /** Returns to a commit. The queues must be there already. */
     public void rewind(SavedTimes saved) {
-        followPlan(saved);
+        followLayout(saved);
         clocks.rewind(saved);
         outputs.values().forEach(output -> output.load(saved));
         observedMs = highestPartitionTime();
@@ -97,20 +98,20 @@ public final class EventTime {
         transactionOpen = false;
     }
 
-    private void followPlan(SavedTimes saved) {
-        plan = monitor.plan();
-        inputs = new InputTimes(task, queues, plan, monitor.settings(), saved);
+    private void followLayout(SavedTimes saved) {
+        layout = monitor.layout();
+        inputs = new InputTimes(task, queues, layout, monitor.settings(), saved);
         sample = UpstreamSample.NONE;
         hasOneWriter = queues.stream()
                 .map(queue -> queue.partition().topic())
-                .filter(plan::hasWatermark)
-                .allMatch(topic -> plan.writers(topic).size() == 1);
+                .filter(layout::hasWatermark)
+                .allMatch(topic -> layout.writers(topic).size() == 1);
         mayBeThrottled = outputs.keySet().stream()
-                .flatMap(topic -> plan.writers(topic).stream())
-                .anyMatch(writer -> writer.task().equals(task) && plan.mayThrottle(writer));
+                .flatMap(topic -> layout.writers(topic).stream())
+                .anyMatch(writer -> writer.task().equals(task) && layout.mayThrottle(writer));
         if (inputs.hasWatermarks()) {
             for (TopologyNode node : subTopology.nodes()) {
-                int[] scope = inputsOf(plan.flow(task).scope(node.name()));
+                int[] scope = inputsOf(layout.flow(task).scope(node.name()));
                 clocks.node(node.name()).follow(() -> inputs.leadMs(scope));
             }
         }
@@ -129,10 +130,10 @@ public final class EventTime {
 
     /** Takes in new upstream tasks and the latest sample. */
     public void poll(long nowMs) {
-        if (monitor.plan() != plan) {
+        if (monitor.layout() != layout) {
             SavedTimes current = new SavedTimes();
             IntStream.range(0, queues.size()).forEach(input -> inputs.save(input, current));
-            followPlan(current);
+            followLayout(current);
         }
         UpstreamSample latest = needsSamples() ? monitor.latest(nowMs) : sample;
         if (latest.timeMs() > sample.timeMs()) {
@@ -231,7 +232,7 @@ public final class EventTime {
     }
 
     private void advanceOutput(String topic, OutputProgress output) {
-        TimeFlow flow = plan.flow(task);
+        TimeFlow flow = layout.flow(task);
         int[] feeding = inputsOf(flow.sourcesOf(topic));
         long floorMs = flow.sinksOf(topic).stream()
                 .mapToLong(sink -> clocks.node(sink).floorMs())

@@ -25,17 +25,17 @@ final class InputTimes {
     private final List<InputWatermark> allWatermarks = new ArrayList<>();
     private final List<IdleAdvance> allIdleAdvances = new ArrayList<>();
 
-    InputTimes(TaskId task, List<InputQueue> queues, WatermarkPlan plan, TimeSettings settings, SavedTimes saved) {
+    InputTimes(TaskId task, List<InputQueue> queues, WatermarkLayout layout, TimeSettings settings, SavedTimes saved) {
         this.queues = queues;
         this.advancesWhenIdle = settings.advancesWhenIdle();
         this.watermarks = new InputWatermark[queues.size()];
         this.idleAdvances = new IdleAdvance[queues.size()];
         for (int input = 0; input < queues.size(); input++) {
-            if (plan.hasWatermark(queues.get(input).partition().topic())) {
+            if (layout.hasWatermark(queues.get(input).partition().topic())) {
                 var watermark = new InputWatermark(queues, input, saved);
                 watermarks[input] = watermark;
                 allWatermarks.add(watermark);
-            } else if (settings.advancesWhenIdle() && plan.needsTime(task)) {
+            } else if (settings.advancesWhenIdle() && layout.needsTime(task)) {
                 var idle = new IdleAdvance(queues.get(input), settings.idleAdvanceMs(), saved);
                 idleAdvances[input] = idle;
                 allIdleAdvances.add(idle);

@@ -53,10 +53,10 @@ public final class UpstreamMonitor {
     private final LogTopics topics;
     private final Clock clock;
     private final @Nullable Executor background;
-    private final Map<WatermarkPlan.Writer, WriterTracker> trackers = new HashMap<>();
+    private final Map<WatermarkLayout.Writer, WriterTracker> trackers = new HashMap<>();
     private final AtomicBoolean sampling = new AtomicBoolean();
 
-    private volatile WatermarkPlan plan;
+    private volatile WatermarkLayout layout;
     private volatile UpstreamSample latest = UpstreamSample.NONE;
     private volatile long nextSampleMs = Long.MIN_VALUE;
     private volatile @Nullable Throwable failure;
@@ -84,19 +84,19 @@ public final class UpstreamMonitor {
         this.topics = topics;
         this.clock = clock;
         this.background = background;
-        this.plan = new WatermarkPlan(topology, tasks.get(), applicationId, settings);
+        this.layout = new WatermarkLayout(topology, tasks.get(), applicationId, settings);
     }
 
     TimeSettings settings() {
         return settings;
     }
 
-    WatermarkPlan plan() {
+    WatermarkLayout layout() {
         List<TaskSpec> current = tasks.get();
-        if (!plan.isFor(current)) {
-            plan = new WatermarkPlan(topology, current, applicationId, settings);
+        if (!layout.isFor(current)) {
+            layout = new WatermarkLayout(topology, current, applicationId, settings);
         }
-        return plan;
+        return layout;
     }
 
     /**
@@ -140,7 +140,7 @@ public final class UpstreamMonitor {
         if (!wanted) {
             return 0;
         }
-        WatermarkPlan current = plan();
+        WatermarkLayout current = layout();
         long timeMs = Math.max(nowMs(), latest.timeMs() + 1);
         long wallClockMs = clock.nowMs();
         Map<TopicPartition, OffsetAndMetadata> positions = positions(current.partitions());
@@ -172,11 +172,11 @@ public final class UpstreamMonitor {
         return positions;
     }
 
-    private WriterTracker tracker(WatermarkPlan.Writer writer) {
+    private WriterTracker tracker(WatermarkLayout.Writer writer) {
         return trackers.computeIfAbsent(writer, any -> new WriterTracker(writer, settings.idleMs()));
     }
 
-    private List<TaskId> tooFarAhead(WatermarkPlan current, String topic, List<WriterState> states, long backlog) {
+    private List<TaskId> tooFarAhead(WatermarkLayout current, String topic, List<WriterState> states, long backlog) {
         long slowestMs = states.stream()
                 .filter(state -> state.idleAtMs() == UpstreamSample.NEVER
                         || state.caughtUpAtMs() < latest.timeMs() - QUIET_SAMPLE_INTERVAL_MS)
@@ -187,7 +187,7 @@ public final class UpstreamMonitor {
                 .filter(writer -> tracker(writer).recordsAheadOf(slowestMs) > MAX_RECORDS_AHEAD / states.size()
                         || backlog > MAX_BACKLOG)
                 .filter(current::mayThrottle)
-                .map(WatermarkPlan.Writer::task)
+                .map(WatermarkLayout.Writer::task)
                 .toList();
     }
 

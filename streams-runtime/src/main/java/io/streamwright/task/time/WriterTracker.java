@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class WriterTracker {
     private static final int MAX_HISTORY = 1_024;
 
-    private final WatermarkPlan.Writer writer;
+    private final WatermarkLayout.Writer writer;
     private final long idleMs;
     private final OutputProgress progress;
 
@@ -40,7 +40,7 @@ final class WriterTracker {
     private long caughtUpAtMs = UpstreamSample.NEVER;
     private @Nullable Target target;
 
-    WriterTracker(WatermarkPlan.Writer writer, long idleMs) {
+    WriterTracker(WatermarkLayout.Writer writer, long idleMs) {
         this.writer = writer;
         this.idleMs = idleMs;
         this.progress = new OutputProgress(writer.topic());

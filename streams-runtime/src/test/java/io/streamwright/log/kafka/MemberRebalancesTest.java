@@ -15,74 +15,74 @@ import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.junit.jupiter.api.Test;
 
-/** A member's way through the rounds of its group. */
+/** A member's states during rebalances. */
 final class MemberRebalancesTest {
     private final List<String> told = new ArrayList<>();
-    private final MemberRebalances rounds = new MemberRebalances("test", new Noting());
+    private final MemberRebalances rebalances = new MemberRebalances("test", new Noting());
 
     @Test
-    void roundWantedBeforeTheIntroduction_isTheNextOne() {
-        rounds.want();
-        assertThat(rounds.isRoundWanted()).isTrue();
-        rounds.introduce();
-        assertThat(rounds.isRoundWanted()).isFalse();
+    void rebalanceWantedBeforeTheSubscription_isTheNextOne() {
+        rebalances.want();
+        assertThat(rebalances.isRebalanceWanted()).isTrue();
+        rebalances.introduce();
+        assertThat(rebalances.isRebalanceWanted()).isFalse();
     }
 
     @Test
-    void roundWantedBehindTheIntroduction_isStillWantedWhenThatRoundEnds() {
-        rounds.introduce();
-        rounds.want();
-        rounds.assigned(place("m", 1), new byte[0]);
-        assertThat(rounds.isRoundWanted()).isTrue();
+    void rebalanceWantedAfterTheSubscription_isStillWantedWhenThatRebalanceEnds() {
+        rebalances.introduce();
+        rebalances.want();
+        rebalances.assigned(place("m", 1), new byte[0]);
+        assertThat(rebalances.isRebalanceWanted()).isTrue();
     }
 
     @Test
     void memberUnderAnotherId_wasLost() {
-        rounds.assigned(place("m", 1), new byte[0]);
-        rounds.assigned(place("m", 2), new byte[0]);
-        rounds.assigned(place("n", 5), new byte[0]);
+        rebalances.assigned(place("m", 1), new byte[0]);
+        rebalances.assigned(place("m", 2), new byte[0]);
+        rebalances.assigned(place("n", 5), new byte[0]);
         assertThat(told).containsExactly("assigned 1", "assigned 2", "lost", "assigned 5");
-        assertThat(rounds.place()).isEqualTo(place("n", 5));
+        assertThat(rebalances.place()).isEqualTo(place("n", 5));
     }
 
     @Test
     void groupThatHasGoneOnWithAMember_isNoLossOfItsPlace() {
         ConsumerGroupMetadata former = place("m", 1);
-        rounds.assigned(former, new byte[0]);
-        assertThat(rounds.hasGoneOnFrom(former, Duration.ZERO)).isFalse();
+        rebalances.assigned(former, new byte[0]);
+        assertThat(rebalances.hasGoneOnFrom(former, Duration.ZERO)).isFalse();
 
-        rounds.assigned(place("m", 2), new byte[0]);
-        assertThat(rounds.hasGoneOnFrom(former, Duration.ZERO)).isTrue();
+        rebalances.assigned(place("m", 2), new byte[0]);
+        assertThat(rebalances.hasGoneOnFrom(former, Duration.ZERO)).isTrue();
 
-        rounds.assigned(place("n", 3), new byte[0]);
-        assertThat(rounds.hasGoneOnFrom(former, Duration.ZERO)).isFalse();
+        rebalances.assigned(place("n", 3), new byte[0]);
+        assertThat(rebalances.hasGoneOnFrom(former, Duration.ZERO)).isFalse();
     }
 
     @Test
-    void roundThatIsStillGoingOn_isWaitedFor() {
+    void rebalanceInProgress_isWaitedFor() {
         ConsumerGroupMetadata former = place("m", 1);
-        rounds.assigned(former, new byte[0]);
+        rebalances.assigned(former, new byte[0]);
 
         CompletableFuture<Boolean> asked =
-                CompletableFuture.supplyAsync(() -> rounds.hasGoneOnFrom(former, Duration.ofMinutes(1)));
-        rounds.assigned(place("m", 2), new byte[0]);
+                CompletableFuture.supplyAsync(() -> rebalances.hasGoneOnFrom(former, Duration.ofMinutes(1)));
+        rebalances.assigned(place("m", 2), new byte[0]);
 
         assertThat(asked.join()).isTrue();
     }
 
     @Test
-    void failureBeforeTheFirstRound_isThatOfWhoeverJoins_andLaterOnesAreToldTheParticipant() {
+    void failureBeforeTheFirstRebalance_failsTheJoin_andLaterOnesAreToldTheParticipant() {
         MemberRebalances never = new MemberRebalances("test", new Noting());
         never.fail(new IllegalStateException("a"));
         assertThat(never.joined()).isCompletedExceptionally();
         assertThat(told).isEmpty();
-        rounds.assigned(place("m", 1), new byte[0]);
-        rounds.fail(new IllegalStateException("b"));
+        rebalances.assigned(place("m", 1), new byte[0]);
+        rebalances.fail(new IllegalStateException("b"));
         assertThat(told).containsExactly("assigned 1", "failed b");
     }
 
     @Test
-    void ofTwoMembers_theOneAtWorkLastStays_andTheOtherIsRefused() {
+    void ofTwoMembers_theLastActiveOneStays_andTheOtherIsRefused() {
         ActiveMemberElection working = new ActiveMemberElection("group");
         ActiveMemberElection newcomer = new ActiveMemberElection("group");
         Map<String, byte[]> first = working.lead(Map.of("z", working.introduce()));

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** What an instance says of itself after what it was told. */
+/** The subscription that an instance sends after each assignment. */
 final class RebalanceParticipantTest {
     private static final Set<TaskId> TASKS = Set.of(new TaskId(0, 0), new TaskId(0, 1));
 
@@ -27,10 +27,10 @@ final class RebalanceParticipantTest {
     private final List<Set<TaskId>> runs = new ArrayList<>();
     private final List<RuntimeException> asked = new ArrayList<>();
     private final List<Set<TaskId>> untouchable = new ArrayList<>();
-    private final RebalanceParticipant seat = seat("mine");
+    private final RebalanceParticipant participant = participant("mine");
 
-    private RebalanceParticipant seat(String program) {
-        Instance instance = new Instance(new UUID(1, 2), 1, "", "", Map.of(), program);
+    private RebalanceParticipant participant(String fingerprint) {
+        Instance instance = new Instance(new UUID(1, 2), 1, "", "", Map.of(), fingerprint);
         RebalanceParticipant made = new RebalanceParticipant(
                 "app",
                 instance,
@@ -40,7 +40,7 @@ final class RebalanceParticipantTest {
                                 Placement.of(Map.of(members.keySet().iterator().next(), TASKS)),
                         Set::of,
                         Clock.system(),
-                        program),
+                        fingerprint),
                 new Holder(),
                 Clock.system());
         made.begin(new Holder());
@@ -52,66 +52,68 @@ final class RebalanceParticipantTest {
     }
 
     private int generation() {
-        return GroupFormat.readState(seat.introduce()).generation();
+        return GroupFormat.readState(participant.introduce()).generation();
     }
 
-    /** Whoever looked at the state of a task that a worker opens just then would end the application. */
+    /** Inspecting a task's state while a worker opens it would stop the application. */
     @Test
     void tasksThatWorkersHave_areLeftAlone_alsoWhenTheGroupHasGivenThemToOthers() {
-        assertThat(GroupFormat.readState(seat.introduce()).held()).isEmpty();
+        assertThat(GroupFormat.readState(participant.introduce()).held()).isEmpty();
         assertThat(untouchable).containsExactly(TASKS);
     }
 
     @Test
-    void instanceThatWasToldWhatToRun_isAtWorkSinceThen() {
-        seat.assigned(7, GroupFormat.write(part(TASKS, ""), "mine"));
+    void instanceThatWasToldWhatToRun_isRunningSinceThen() {
+        participant.assigned(7, GroupFormat.write(part(TASKS, ""), "mine"));
         assertThat(runs).containsExactly(TASKS);
         assertThat(generation()).isEqualTo(7);
     }
 
-    /** Otherwise it could lead the next round, take its program for that of the group, and refuse those at work. */
+    /**
+     * Otherwise it could lead the next rebalance, take its topology for the group's, and refuse the running instances.
+     */
     @Test
-    void instanceThatWasRefused_isNotAtWork() {
-        seat.assigned(7, GroupFormat.write(part(Set.of(), "another program"), "mine"));
+    void instanceThatWasRefused_isNotRunning() {
+        participant.assigned(7, GroupFormat.write(part(Set.of(), "another topology"), "mine"));
         assertThat(ends).hasSize(1);
         assertThat(generation()).isNegative();
     }
 
     @Test
-    void whatTheFormerSelfWasToldWithAnotherProgram_isNotTakenUp_andAnotherRoundIsWanted() {
-        seat.assigned(7, GroupFormat.write(part(TASKS, ""), "the program before"));
+    void whatTheFormerSelfWasToldWithAnotherTopology_isNotTakenUp_andAnotherRebalanceIsWanted() {
+        participant.assigned(7, GroupFormat.write(part(TASKS, ""), "the previous topology"));
         assertThat(runs).isEmpty();
-        assertThat(seat.wantsRound()).isTrue();
+        assertThat(participant.wantsRound()).isTrue();
         assertThat(generation()).isNegative();
     }
 
     @Test
     void assignmentWithAPartitionThatIsNotVisibleYet_isSkippedAndAnotherRebalanceFollows() {
-        seat.assigned(7, GroupFormat.write(part(Set.of(new TaskId(0, 2)), ""), "mine"));
+        participant.assigned(7, GroupFormat.write(part(Set.of(new TaskId(0, 2)), ""), "mine"));
 
         assertThat(runs).isEmpty();
         assertThat(ends).isEmpty();
-        await().until(seat::wantsRound);
+        await().until(participant::wantsRound);
     }
 
     @Test
-    void failedMembership_reachesTheHandlerAndEndsWhateverItAnswers() {
-        seat.failed(new IllegalStateException("fenced"));
+    void failedMembership_reachesTheHandlerAndEndsWhateverItReturns() {
+        participant.failed(new IllegalStateException("fenced"));
 
         assertThat(asked).isEqualTo(ends);
         assertThat(ends).singleElement().asString().contains("fenced");
     }
 
     @Test
-    void partThatIsDecidedHere_isForTheProgramOfItsMember() {
-        Map<String, byte[]> parts = seat.lead(Map.of("member", seat.introduce()));
+    void partThatIsDecidedHere_isForTheTopologyOfItsMember() {
+        Map<String, byte[]> parts = participant.lead(Map.of("member", participant.introduce()));
         assertThat(GroupFormat.readPart(parts.get("member"), "mine")).isPresent();
         assertThat(GroupFormat.readPart(parts.get("member"), "another")).isEmpty();
     }
 
     @Test
     void deniedAccess_isRetriedIfTheHandlerSaysSo() {
-        assertThat(seat.refused(new IllegalStateException("no ACL"))).isTrue();
+        assertThat(participant.refused(new IllegalStateException("no ACL"))).isTrue();
 
         assertThat(asked).singleElement().asString().contains("no ACL");
         assertThat(ends).isEmpty();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What cannot be followed now is followed later, and what cannot be begun keeps nothing waiting. */
+/** A standby that fails is retried later, and blocks nothing else. */
 final class StandbysTest {
     private static final TaskId TASK = new TaskId(0, 0);
     private static final int WAIT_SECONDS = 30;

@@ -63,7 +63,7 @@ class UpstreamMonitorTest implements Clock {
                 .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
         topology = builder.build()
                 .blueprint(new StreamsConfig(Map.of("application.id", "app", "bootstrap.servers", "memory:unused")));
-        planSources(2);
+        layOutSources(2);
         monitor = new UpstreamMonitor(
                 topology,
                 () -> tasks,
@@ -143,7 +143,7 @@ class UpstreamMonitorTest implements Clock {
         commit(1, 1, 900);
         watermarkAfter(0);
 
-        planSources(3);
+        layOutSources(3);
         endOffsets.put(source(2), 1L);
         commit(0, 2, 5_000);
         commit(1, 2, 5_000);
@@ -206,7 +206,7 @@ class UpstreamMonitorTest implements Clock {
         endOffsets.put(source(partition), records);
     }
 
-    private void planSources(int partitions) {
+    private void layOutSources(int partitions) {
         tasks = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
             tasks.add(new TaskSpec(

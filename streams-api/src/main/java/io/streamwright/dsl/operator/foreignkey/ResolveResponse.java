@@ -114,7 +114,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     @Override
     public void init(ProcessorContext<@Nullable Object, @Nullable Object> context) {
         super.init(context);
-        rows = left.open(context, TableLookup.Moment.PASSED_ON);
+        rows = left.open(context, TableLookup.Moment.FORWARDED);
         retention.update(context);
         asking = new SubscriptionFactory<>(relation.foreignKey(), serdes, sent, context);
     }

@@ -44,7 +44,7 @@ public final class RespondToSubscription<K, KO, VO>
     @Override
     public void init(ProcessorContext<K, SubscriptionResponse<VO>> context) {
         super.init(context);
-        rows = right.open(context, TableLookup.Moment.PASSED_ON);
+        rows = right.open(context, TableLookup.Moment.FORWARDED);
         primaryKeys = serdes.primaryKeys(context);
     }
 

@@ -55,7 +55,7 @@ public final class JoinTables extends ContextualProcessor<Object, Change<Object>
     @Override
     public void init(ProcessorContext<Object, Object> context) {
         super.init(context);
-        others = other.open(context, TableLookup.Moment.PASSED_ON);
+        others = other.open(context, TableLookup.Moment.FORWARDED);
         retention.update(context);
     }
 

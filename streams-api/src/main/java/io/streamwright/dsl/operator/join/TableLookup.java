@@ -32,7 +32,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
          * joins with the other's old row, and the second replaces that result. With the newest values, two deletions
          * would leave the result in place, and old values would refer to results that were never emitted.
          */
-        PASSED_ON
+        FORWARDED
     }
 
     /** A read-only view of a table, closed by the processor that opened it. */
@@ -94,24 +94,25 @@ public final class TableLookup<K extends @Nullable Object, V> {
      *     the tombstone is forwarded
      */
     public static <K extends @Nullable Object, V> TableLookup<K, V> in(
-            String storeName, UnforwardedUpdates heldBack, OptionalLong timeToLiveMs) {
+            String storeName, UnforwardedUpdates unforwarded, OptionalLong timeToLiveMs) {
         return new TableLookup<>(Set.of(storeName), (context, moment) -> {
             StateStore store = TableStores.table(context, storeName);
             return switch (moment) {
                 case NEWEST -> new InStore<K, V>(store, context, timeToLiveMs);
-                case PASSED_ON -> key -> StoredTable.passedOn(store, heldBack, key);
+                case FORWARDED -> key -> StoredTable.forwarded(store, unforwarded, key);
             };
         });
     }
 
     /** For an aggregation that emits on close: other tables do not see the rows that it has yet to emit. */
-    public TableLookup<K, V> emittedOnClose(WindowedTable table, UnforwardedUpdates heldBack) {
+    public TableLookup<K, V> emittedOnClose(WindowedTable table, UnforwardedUpdates unforwarded) {
         return new TableLookup<>(stores, (context, moment) -> {
             Rows<K, V> rows = opening.open(context, moment);
             StateStore store = TableStores.table(context, table.store());
             long afterEndMs = table.closing().includesEnd() ? 1 : 0;
             Rows<K, V> emitted = key -> key instanceof Windowed<?> windowed
-                            && heldBack.emissionOf(store)
+                            && unforwarded
+                                    .emissionOf(store)
                                     .hasEmitted(windowed, windowed.window().end() + afterEndMs)
                     ? rows.find(key)
                     : null;
@@ -133,14 +134,14 @@ public final class TableLookup<K extends @Nullable Object, V> {
     }
 
     /** Returns the lookup for a suppression of this table, given the name of its buffer. */
-    public TableLookup<K, V> heldBackIn(String buffer) {
+    public TableLookup<K, V> unforwardedIn(String buffer) {
         return new TableLookup<>(union(stores, Set.of(buffer)), (context, moment) -> {
             TimeOrderedBuffer<K, V> waiting = context.getStateStore(buffer);
             // Cached updates have not reached the buffer yet, so they are hidden for either Moment.
-            Rows<K, V> rows = opening.open(context, Moment.PASSED_ON);
+            Rows<K, V> rows = opening.open(context, Moment.FORWARDED);
             Rows<K, V> finding = key -> {
                 TimeOrderedBuffer.Waiting<V> row = waiting.waiting(key);
-                return row == null ? rows.find(key) : ValueAndTimestamp.make(row.passedOn(), UNKNOWN_MS);
+                return row == null ? rows.find(key) : ValueAndTimestamp.make(row.forwarded(), UNKNOWN_MS);
             };
             return new Derived<>(finding, rows::close);
         });

@@ -81,7 +81,7 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         super.init(context);
         SessionStore<K, A> store = TableStores.table(context, role.store().orElseThrow());
         TableUpdates<Windowed<K>, A> updates = TableUpdates.of(context, role);
-        role.heldBack().ifPresent(heldBack -> updates.enter(heldBack, store));
+        role.unforwarded().ifPresent(unforwarded -> updates.enter(unforwarded, store));
         OperatorClock clock = Clocks.open(
                 context,
                 store.name(),

@@ -52,7 +52,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     static <K, S> FinalResults<K, S> open(
             ProcessingContext context, TableRole role, StateStore store, OperatorClock clock, Rows<K, S> rows) {
         FinalResults<K, S> results = new FinalResults<>(store, new Closings(context, store.name()), clock, rows);
-        role.heldBack().ifPresent(heldBack -> heldBack.enterEmission(store, results));
+        role.unforwarded().ifPresent(unforwarded -> unforwarded.enterEmission(store, results));
         return results;
     }
 

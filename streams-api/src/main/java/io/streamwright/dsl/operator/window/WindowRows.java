@@ -51,7 +51,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         this.adding = adding;
         this.closed = new ClosedWindows<>(windowing, store, context);
         this.forwardsChanges = emission == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;
-        role.heldBack().ifPresent(heldBack -> updates.enter(heldBack, store));
+        role.unforwarded().ifPresent(unforwarded -> updates.enter(unforwarded, store));
     }
 
     TimestampedWindowStore<K, A> store() {

@@ -37,8 +37,8 @@ final class ForeignKeyFormatsTest {
     private final SubscriptionSerde subscriptions = new SubscriptionSerde();
     private final SubscriptionWrapperSerde<String> theirSubscriptions =
             new SubscriptionWrapperSerde<>(() -> "pseudo", Serdes.String());
-    private final ResponseSerializer<String> answerSerializer = new ResponseSerializer<>(new StringSerializer());
-    private final ResponseDeserializer<String> answerDeserializer =
+    private final ResponseSerializer<String> responseSerializer = new ResponseSerializer<>(new StringSerializer());
+    private final ResponseDeserializer<String> responseDeserializer =
             new ResponseDeserializer<>(new StringDeserializer());
     private final SubscriptionResponseWrapperSerde<String> theirResponses =
             new SubscriptionResponseWrapperSerde<>(Serdes.String());
@@ -125,10 +125,10 @@ final class ForeignKeyFormatsTest {
         SubscriptionResponseWrapper<String> theirs =
                 new SubscriptionResponseWrapper<>(halves(response.rowHash()), response.foreignValue(), 3);
         // when
-        byte[] ours = answerSerializer.serialize(TOPIC, headers, response);
+        byte[] ours = responseSerializer.serialize(TOPIC, headers, response);
         // then
         assertThat(ours).isEqualTo(theirResponses.serializer().serialize(TOPIC, headers, theirs));
-        assertThat(answerDeserializer.deserialize(TOPIC, headers, ours)).isEqualTo(response);
+        assertThat(responseDeserializer.deserialize(TOPIC, headers, ours)).isEqualTo(response);
     }
 
     @Example
@@ -157,10 +157,10 @@ final class ForeignKeyFormatsTest {
     @Example
     void bytesThatAreNotAResponse_areRefusedWithTheReason() {
         // when, then
-        assertRefused(() -> answerDeserializer.deserialize(TOPIC, headers, new byte[0]), "it is empty");
-        assertRefused(() -> answerDeserializer.deserialize(TOPIC, headers, new byte[] {0, 1}), "it has 2 bytes");
+        assertRefused(() -> responseDeserializer.deserialize(TOPIC, headers, new byte[0]), "it is empty");
+        assertRefused(() -> responseDeserializer.deserialize(TOPIC, headers, new byte[] {0, 1}), "it has 2 bytes");
         assertRefused(
-                () -> answerDeserializer.deserialize(TOPIC, headers, new byte[] {(byte) 0x81}), "its version is 1");
+                () -> responseDeserializer.deserialize(TOPIC, headers, new byte[] {(byte) 0x81}), "its version is 1");
     }
 
     private static void assertRefused(org.assertj.core.api.ThrowableAssert.ThrowingCallable read, String why) {
@@ -176,7 +176,7 @@ final class ForeignKeyFormatsTest {
         ResponseSerializer<String> serializer = new ResponseSerializer<>(null);
         ResponseDeserializer<String> deserializer = new ResponseDeserializer<>(null);
         SubscriptionResponse<String> response = new SubscriptionResponse<>(new RowHash(1, 2), "value", null);
-        byte[] written = answerSerializer.serialize(TOPIC, headers, response);
+        byte[] written = responseSerializer.serialize(TOPIC, headers, response);
         assertThatThrownBy(() -> serializer.serialize(TOPIC, headers, response))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("default.value.serde");

@@ -64,7 +64,7 @@ final class TransactionRules {
             return Decision.reply(new EndOutcome.UnknownIdentity(producer));
         }
         if (producer.epoch() < metadata.producer().epoch()) {
-            return Decision.reply(answerLate(metadata, producer, end));
+            return Decision.reply(respondToLateEnd(metadata, producer, end));
         }
         if (metadata.state().isPrepared()) {
             return Decision.reply(new EndOutcome.TryLater(metadata.state()));
@@ -74,7 +74,8 @@ final class TransactionRules {
     }
 
     /** Responds to a request for an already decided transaction, which succeeds only if the outcomes match. */
-    private static EndOutcome answerLate(TransactionMetadata metadata, ProducerIdentity producer, TransactionEnd end) {
+    private static EndOutcome respondToLateEnd(
+            TransactionMetadata metadata, ProducerIdentity producer, TransactionEnd end) {
         EndedTransaction ended = metadata.ended();
         if (ended != null
                 && ended.dataEpoch() == producer.epoch()

@@ -24,7 +24,7 @@ public record AppendBatch(WriterTransaction transaction, PartitionKey key, Recor
         // A failed transaction never commits, so skip its remaining batches.
         KafkaException refused = transaction.failure() == null ? append(log) : null;
         if (refused != null) {
-            // Record the failure now: the commit request may follow in this same round.
+            // Record the failure now: the commit request may follow in this same iteration.
             transaction.fail(refused);
         }
         log.round().done(this);

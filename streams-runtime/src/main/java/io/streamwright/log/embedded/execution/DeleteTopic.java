@@ -24,7 +24,7 @@ public record DeleteTopic(String name, CompletableFuture<@Nullable Void> reply) 
             log.round().reject(this, new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
             return;
         }
-        log.round().flush(); // batches and snapshots of this round would outlive the deletion
+        log.round().flush(); // batches and snapshots of this iteration would outlive the deletion
         StorageWrite write = log.round().write();
         for (HostedPartition partition : log.state().partitionsOf(topic)) {
             log.coordinate(

@@ -124,16 +124,16 @@ public final class LogLoop {
             if (closed || (requests.isEmpty() && !housekeeping.isDue(nowMs))) {
                 return false;
             }
-            round(requests, nowMs);
+            iterate(requests, nowMs);
             return !requests.isEmpty();
         } finally {
             stepping = false;
         }
     }
 
-    private void round(List<LogRequest> requests, long nowMs) {
+    private void iterate(List<LogRequest> requests, long nowMs) {
         GroupCommit round = new GroupCommit(storage, tail, faults);
-        int answered = 0;
+        int responded = 0;
         try {
             ProtocolExecutor executor = executor(state(nowMs), round, nowMs);
             if (housekeeping.isDue(nowMs)) {
@@ -141,7 +141,7 @@ public final class LogLoop {
             }
             for (LogRequest request : requests) {
                 request.execute(executor);
-                answered++;
+                responded++;
             }
             round.flush();
         } catch (RuntimeException | Error cause) {
@@ -154,7 +154,7 @@ public final class LogLoop {
                 }
             }
             round.fail(failure);
-            requests.subList(answered, requests.size()).forEach(request -> request.fail(failure));
+            requests.subList(responded, requests.size()).forEach(request -> request.fail(failure));
             if (cause instanceof Error fatal) {
                 throw fatal; // the owner closes the loop, so no client waits forever
             }

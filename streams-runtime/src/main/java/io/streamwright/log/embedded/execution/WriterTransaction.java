@@ -61,7 +61,7 @@ public final class WriterTransaction {
     private TransactionAbortableException incomplete(Throwable cause) {
         return LogErrors.abortable(
                 "a part of the transaction of " + transactionalId + " was not written: " + cause.getMessage()
-                        + ": abort it, then write it anew",
+                        + ": abort it, then retry it",
                 cause);
     }
 

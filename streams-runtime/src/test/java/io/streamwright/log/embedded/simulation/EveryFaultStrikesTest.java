@@ -17,9 +17,9 @@ import io.streamwright.log.embedded.protocol.MarkerOutcome;
 import io.streamwright.log.embedded.protocol.PartitionId;
 import io.streamwright.log.embedded.simulation.check.Checker;
 import io.streamwright.log.embedded.simulation.check.Checks;
-import io.streamwright.log.embedded.simulation.cluster.Answer;
 import io.streamwright.log.embedded.simulation.cluster.FaultKind;
 import io.streamwright.log.embedded.simulation.cluster.Protocol;
+import io.streamwright.log.embedded.simulation.cluster.Response;
 import io.streamwright.log.embedded.simulation.cluster.World;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -88,7 +88,7 @@ class EveryFaultStrikesTest {
         @Override
         public void responseSent(Object outcome) {
             missingRetries.remove(outcome);
-            missingResponses.remove(outcome instanceof Answer response ? response.error() : outcome.getClass());
+            missingResponses.remove(outcome instanceof Response response ? response.error() : outcome.getClass());
         }
 
         @Override

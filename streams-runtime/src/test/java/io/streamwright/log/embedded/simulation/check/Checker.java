@@ -68,7 +68,7 @@ public interface Checker {
     default void identityGiven(World world, ProducerIdentity identity, String client) {}
 
     /** A waiting client has received the response to its commit or abort. */
-    default void endAnswered(World world, ProducerIdentity producer, TransactionEnd end, EndOutcome outcome) {}
+    default void endResponseReceived(World world, ProducerIdentity producer, TransactionEnd end, EndOutcome outcome) {}
 
     /** A client was told to retry, {@code times} in a row since faults stopped. */
     default void toldToRetry(World world, String client, int times) {}

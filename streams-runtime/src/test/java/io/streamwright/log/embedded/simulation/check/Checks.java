@@ -58,7 +58,7 @@ public final class Checks {
                 new S8CompleteWhenEverybodyWasTold(),
                 new S9NextTransactionAfterComplete(),
                 new S10ListedBeforeFirstByte(),
-                new S11RetryOfEndGetsItsAnswer(),
+                new S11RetryOfEndGetsItsResponse(),
                 new S12IdentityIsGivenOnce(),
                 new StableOffsetNeverMovesBack());
     }
@@ -125,8 +125,8 @@ public final class Checks {
         each(checker -> checker.identityGiven(world, identity, client));
     }
 
-    public void endAnswered(ProducerIdentity producer, TransactionEnd end, EndOutcome outcome) {
-        each(checker -> checker.endAnswered(world, producer, end, outcome));
+    public void endResponseReceived(ProducerIdentity producer, TransactionEnd end, EndOutcome outcome) {
+        each(checker -> checker.endResponseReceived(world, producer, end, outcome));
     }
 
     public void toldToRetry(String client, int times) {

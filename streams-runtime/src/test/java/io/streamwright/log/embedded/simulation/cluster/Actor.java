@@ -28,11 +28,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client that does what a scenario tells it to, one request at a time, and repeats nothing by itself but where it says so.
- *
- * <p>Owner: one test.
- */
+/** A client that a scenario drives one request at a time. It retries only where a method says so. */
 public final class Actor extends Endpoint {
     public static final TopicPartition SOURCE = new TopicPartition("in", 0);
     private static final int TIMEOUT_MS = 5_000;
@@ -64,7 +60,7 @@ public final class Actor extends Endpoint {
         return present;
     }
 
-    /** Acts from now on under an identity that nobody gave to it, or that was its own before. */
+    /** Switches to an identity that is outdated or was never assigned. */
     public Actor claims(ProducerIdentity claimed) {
         use(claimed);
         return this;
@@ -77,15 +73,15 @@ public final class Actor extends Endpoint {
         return open(null);
     }
 
-    /** Opens the transactional id as whoever it was before, however long that takes. */
+    /** Reopens the transactional id with the previous identity, retrying until it succeeds. */
     public Actor openAgain() {
         return open(identity());
     }
 
     private Actor open(@Nullable ProducerIdentity known) {
         for (int i = 0; i < MAX_TRIES; i++) {
-            Optional<InitOutcome> answer = tryToOpen(known);
-            if (answer.isPresent() && answer.get() instanceof InitOutcome.Opened) {
+            Optional<InitOutcome> response = tryToOpen(known);
+            if (response.isPresent() && response.get() instanceof InitOutcome.Opened) {
                 return this;
             }
             scenario.pass(PAUSE_MS);
@@ -93,15 +89,15 @@ public final class Actor extends Endpoint {
         throw new AssertionError(name() + " cannot open " + transactionalId + " in " + MAX_TRIES + " tries");
     }
 
-    /** Asks once for the transactional id; an empty answer was lost. */
+    /** Sends one request to open the transactional id; empty if the response was lost. */
     public Optional<InitOutcome> tryToOpen(@Nullable ProducerIdentity known) {
         InitRequest request = new InitRequest(transactionalId, TIMEOUT_MS, known);
-        Optional<InitOutcome> answer =
+        Optional<InitOutcome> response =
                 ask(new Mail(Mail.Subject.INIT, false, Layout.COORDINATOR_SHARD), request, opening(request));
-        if (answer.isPresent() && answer.get() instanceof InitOutcome.Opened opened) {
+        if (response.isPresent() && response.get() instanceof InitOutcome.Opened opened) {
             become(opened.producer());
         }
-        return answer;
+        return response;
     }
 
     /** Sends a request to take the transactional id over, and does not wait. */
@@ -110,7 +106,7 @@ public final class Actor extends Endpoint {
                 new Mail(Mail.Subject.INIT, false, Layout.COORDINATOR_SHARD),
                 "open",
                 opening(new InitRequest(transactionalId, TIMEOUT_MS, null)),
-                answer -> {});
+                response -> {});
     }
 
     private static Calls.Request<InitOutcome> opening(InitRequest request) {
@@ -144,25 +140,25 @@ public final class Actor extends Endpoint {
         take(append, () -> ask(append));
     }
 
-    /** Appends values that must not be taken, and returns what is said against it; another batch may come in their place. */
+    /** Appends values that must be refused, and returns the error. Another batch may take their place. */
     public ErrorCategory isRefused(PartitionId partition, long... values) {
         Participation.Append append = batch(partition, values);
         return refusal(() -> ask(append));
     }
 
-    /** Sends a batch of this transaction again, counted from 0, which must not be taken, and returns what is said against it. */
+    /** Resends a batch of this transaction, by index, which must be refused, and returns the error. */
     public ErrorCategory isRefusedAgain(int batch) {
         return refusal(() -> ask(sent.get(batch)));
     }
 
-    private Optional<Answer> ask(Participation.Append append) {
+    private Optional<Response> ask(Participation.Append append) {
         return ask(mail(Mail.Subject.APPEND, append.partition()), append, appending(append));
     }
 
     /** Sends values, and does not wait. */
     public void send(PartitionId partition, long... values) {
         Participation.Append append = next(partition, values);
-        post(mail(Mail.Subject.APPEND, partition), append, appending(append), answer -> {});
+        post(mail(Mail.Subject.APPEND, partition), append, appending(append), response -> {});
     }
 
     private Participation.Append next(PartitionId partition, long... values) {
@@ -180,7 +176,7 @@ public final class Actor extends Endpoint {
                 Arrays.stream(values).boxed().toList());
     }
 
-    private static Calls.Request<Answer> appending(Participation.Append append) {
+    private static Calls.Request<Response> appending(Participation.Append append) {
         return (leader, reply) -> leader.participation().append(append, reply);
     }
 
@@ -193,11 +189,11 @@ public final class Actor extends Endpoint {
     /** Joins the group, which must have no other member. */
     public Actor joins() {
         insist("join", () -> {
-            Optional<JoinOutcome> answer = ask(
+            Optional<JoinOutcome> response = ask(
                     groupMail(Mail.Subject.GROUP),
                     "join",
                     (leader, reply) -> leader.participation().join(Scenario.GROUP, name(), reply));
-            if (answer.isPresent() && answer.get() instanceof JoinOutcome.Joined joined) {
+            if (response.isPresent() && response.get() instanceof JoinOutcome.Joined joined) {
                 member = joined.member();
                 return true;
             }
@@ -208,11 +204,11 @@ public final class Actor extends Endpoint {
 
     /** Leaves the group. */
     public void leaves() {
-        Optional<Boolean> answer = ask(
+        Optional<Boolean> response = ask(
                 groupMail(Mail.Subject.GROUP),
                 "leave",
                 (leader, reply) -> leader.participation().leave(Scenario.GROUP, name(), reply));
-        if (!Scenario.present(answer)) {
+        if (!Scenario.present(response)) {
             throw new AssertionError(name() + " was not the member");
         }
     }
@@ -224,7 +220,7 @@ public final class Actor extends Endpoint {
         return this;
     }
 
-    /** Adds an offset, which must not be taken, and returns what is said against it; another may come in its place. */
+    /** Adds an offset that must be refused, and returns the error. Another may take its place. */
     public ErrorCategory offsetIsRefused(long offset) {
         return refusal(() -> ask(offsets(offset, offsetSequence)));
     }
@@ -232,30 +228,30 @@ public final class Actor extends Endpoint {
     /** Sends an offset, and does not wait. */
     public void sendOffset(long offset) {
         TxnOffsets request = offsets(offset, offsetSequence++);
-        post(groupMail(Mail.Subject.OFFSETS), request, adding(request), answer -> {});
+        post(groupMail(Mail.Subject.OFFSETS), request, adding(request), response -> {});
     }
 
     private TxnOffsets offsets(long offset, int sequence) {
         return new TxnOffsets(member, identity(), sequence, Map.of(SOURCE, new OffsetAndMetadata(offset)), false);
     }
 
-    private Optional<Answer> ask(TxnOffsets request) {
+    private Optional<Response> ask(TxnOffsets request) {
         return ask(groupMail(Mail.Subject.OFFSETS), request, adding(request));
     }
 
-    private static Calls.Request<Answer> adding(TxnOffsets request) {
+    private static Calls.Request<Response> adding(TxnOffsets request) {
         return (leader, reply) -> leader.participation().addOffsets(Scenario.GROUP, request, reply);
     }
 
     /** Commits an offset outside of any transaction. */
     public void commitPlainly(long offset) {
         Map<TopicPartition, OffsetAndMetadata> offsets = Map.of(SOURCE, new OffsetAndMetadata(offset));
-        Optional<CommitOutcome> answer = ask(
+        Optional<CommitOutcome> response = ask(
                 groupMail(Mail.Subject.GROUP),
                 "commit offset " + offset,
                 (leader, reply) -> leader.participation().commit(Scenario.GROUP, member, offsets, reply));
-        if (!(Scenario.present(answer) instanceof CommitOutcome.Committed)) {
-            throw new AssertionError("not committed: " + answer);
+        if (!(Scenario.present(response) instanceof CommitOutcome.Committed)) {
+            throw new AssertionError("not committed: " + response);
         }
     }
 
@@ -286,43 +282,43 @@ public final class Actor extends Endpoint {
     /** Ends the transaction, however often it has to ask. */
     public Actor ends(TransactionEnd end) {
         insist("" + end, () -> {
-            Optional<EndOutcome> answer = tryToEnd(end);
-            return answer.isPresent() && answer.get() instanceof EndOutcome.Ended;
+            Optional<EndOutcome> response = tryToEnd(end);
+            return response.isPresent() && response.get() instanceof EndOutcome.Ended;
         });
         return this;
     }
 
-    /** Asks once for the end of the transaction; an empty answer was lost. */
+    /** Sends one request to end the transaction; empty if the response was lost. */
     public Optional<EndOutcome> tryToEnd(TransactionEnd end) {
         ProducerIdentity producer = identity();
-        Optional<EndOutcome> answer =
+        Optional<EndOutcome> response =
                 ask(new Mail(Mail.Subject.END, false, Layout.COORDINATOR_SHARD), end, ending(producer, end));
-        answer.ifPresent(outcome -> world.checks().endAnswered(producer, end, outcome));
-        if (answer.isPresent() && answer.get() instanceof EndOutcome.Ended ended) {
+        response.ifPresent(outcome -> world.checks().endResponseReceived(producer, end, outcome));
+        if (response.isPresent() && response.get() instanceof EndOutcome.Ended ended) {
             become(ended.next());
         }
-        return answer;
+        return response;
     }
 
-    /** Asks until there is an answer, and returns it. */
-    public EndOutcome answerToEnd(TransactionEnd end) {
-        return answer(() -> tryToEnd(end));
+    /** Retries until a response arrives, and returns it. */
+    public EndOutcome responseToEnd(TransactionEnd end) {
+        return response(() -> tryToEnd(end));
     }
 
     /** Sends a request to end the transaction, and does not wait. */
     public void askToEnd(TransactionEnd end) {
-        post(new Mail(Mail.Subject.END, false, Layout.COORDINATOR_SHARD), end, ending(identity(), end), answer -> {});
+        post(new Mail(Mail.Subject.END, false, Layout.COORDINATOR_SHARD), end, ending(identity(), end), response -> {});
     }
 
     private static Calls.Request<EndOutcome> ending(ProducerIdentity producer, TransactionEnd end) {
         return (leader, reply) -> leader.coordination().end(producer, end, reply);
     }
 
-    /** Returns the category of what was said against ending the transaction. */
+    /** Returns the error category of a refused commit or abort. */
     public ErrorCategory categoryOf(EndOutcome refusal) {
-        Answer answer = Answer.of(
+        Response response = Response.of(
                 new WriterTransaction(transactionalId, identity()).errorOf(refusal), TransactionApi.TRANSACTION);
-        ErrorCategory category = answer.category();
+        ErrorCategory category = response.category();
         if (category == null) {
             throw new AssertionError("not a refusal: " + refusal);
         }
@@ -331,29 +327,29 @@ public final class Actor extends Endpoint {
 
     // ---- asking
 
-    private void take(Object what, Supplier<Optional<Answer>> attempt) {
+    private void take(Object what, Supplier<Optional<Response>> attempt) {
         insist("get through " + what, () -> {
-            Optional<Answer> answer = attempt.get();
-            return answer.isPresent() && answer.get().category() == null;
+            Optional<Response> response = attempt.get();
+            return response.isPresent() && response.get().category() == null;
         });
     }
 
-    private ErrorCategory refusal(Supplier<Optional<Answer>> attempt) {
-        Answer answer = answer(attempt);
-        ErrorCategory category = answer.category();
+    private ErrorCategory refusal(Supplier<Optional<Response>> attempt) {
+        Response response = response(attempt);
+        ErrorCategory category = response.category();
         if (category == null) {
             throw new AssertionError("what " + name() + " sent was taken");
         }
         return category;
     }
 
-    private <O> O answer(Supplier<Optional<O>> attempt) {
-        AtomicReference<Optional<O>> answer = new AtomicReference<>(Optional.empty());
-        insist("get an answer", () -> {
-            answer.set(attempt.get());
-            return answer.get().isPresent();
+    private <O> O response(Supplier<Optional<O>> attempt) {
+        AtomicReference<Optional<O>> response = new AtomicReference<>(Optional.empty());
+        insist("get a response", () -> {
+            response.set(attempt.get());
+            return response.get().isPresent();
         });
-        return answer.get().orElseThrow();
+        return response.get().orElseThrow();
     }
 
     private void insist(String what, BooleanSupplier attempt) {
@@ -368,13 +364,13 @@ public final class Actor extends Endpoint {
     }
 
     private <O> Optional<O> ask(Mail mail, Object what, Calls.Request<O> request) {
-        AtomicReference<@Nullable Optional<O>> answer = new AtomicReference<>();
-        post(mail, what, request, answer::set);
-        scenario.runUntil(() -> answer.get() != null);
-        return Scenario.present(Optional.ofNullable(answer.get()));
+        AtomicReference<@Nullable Optional<O>> response = new AtomicReference<>();
+        post(mail, what, request, response::set);
+        scenario.runUntil(() -> response.get() != null);
+        return Scenario.present(Optional.ofNullable(response.get()));
     }
 
-    private <O> void post(Mail mail, Object what, Calls.Request<O> request, Consumer<Optional<O>> answer) {
-        world.calls().call(this, mail, () -> transactionalId + ": " + what, request, answer);
+    private <O> void post(Mail mail, Object what, Calls.Request<O> request, Consumer<Optional<O>> response) {
+        world.calls().call(this, mail, () -> transactionalId + ": " + what, request, response);
     }
 }

@@ -35,12 +35,13 @@ final class Calls {
     /**
      * Sends a request.
      *
-     * @param answer called once, unless the caller dies: with the reply, or with nothing if there was no leader, or no reply in time,
+     * @param response called once, unless the caller dies: with the reply, or with nothing if there was no leader, or no reply in time,
      *     so that nobody knows what happened
      */
-    <O> void call(Endpoint caller, Mail mail, Supplier<String> what, Request<O> request, Consumer<Optional<O>> answer) {
+    <O> void call(
+            Endpoint caller, Mail mail, Supplier<String> what, Request<O> request, Consumer<Optional<O>> response) {
         int shard = mail.shard();
-        Once<O> once = new Once<>(caller, shard, answer);
+        Once<O> once = new Once<>(caller, shard, response);
         OptionalInt leader = caller.leaderOf(shard, directory);
         if (leader.isEmpty()) {
             time.after(PAUSE_MS, once::giveUp);
@@ -73,7 +74,7 @@ final class Calls {
                     caller.name(),
                     mail.reply(),
                     () -> outcome + " to " + what.get(),
-                    () -> once.answer(Optional.of(outcome)));
+                    () -> once.response(Optional.of(outcome)));
         });
     }
 
@@ -81,27 +82,27 @@ final class Calls {
         private final Endpoint caller;
         private final long life;
         private final int shard;
-        private final Consumer<Optional<O>> answer;
+        private final Consumer<Optional<O>> response;
         private boolean done;
 
-        Once(Endpoint caller, int shard, Consumer<Optional<O>> answer) {
+        Once(Endpoint caller, int shard, Consumer<Optional<O>> response) {
             this.caller = caller;
             this.life = caller.life();
             this.shard = shard;
-            this.answer = answer;
+            this.response = response;
         }
 
         void giveUp() {
             if (!done) {
                 caller.forgetLeaderOf(shard);
             }
-            answer(Optional.empty());
+            response(Optional.empty());
         }
 
-        void answer(Optional<O> outcome) {
+        void response(Optional<O> outcome) {
             if (!done && caller.isAliveIn(life)) {
                 done = true;
-                answer.accept(outcome);
+                response.accept(outcome);
             }
         }
     }

@@ -56,10 +56,10 @@ final class ClientTransaction {
         Map<PartitionId, Integer> sequences = new LinkedHashMap<>();
         for (long input = startPosition; input < endPosition; input++) {
             long value = client.task().valueOf(input);
-            client.task().targets(input).forEach(target -> plan(target, value, sequences));
+            client.task().targets(input).forEach(target -> enqueue(target, value, sequences));
         }
         if (endPosition > startPosition && world.time().happens(0.3)) {
-            plan(Layout.DELETABLE, -1, sequences);
+            enqueue(Layout.DELETABLE, -1, sequences);
         }
         if (endPosition > startPosition || world.time().happens(0.5)) {
             waiting.add(new Operation(null));
@@ -67,7 +67,7 @@ final class ClientTransaction {
         sendMore();
     }
 
-    private void plan(PartitionId target, long value, Map<PartitionId, Integer> sequences) {
+    private void enqueue(PartitionId target, long value, Map<PartitionId, Integer> sequences) {
         if (!world.directory().isDeleted(target)) {
             int sequence = sequences.merge(target, 1, Integer::sum) - 1;
             waiting.add(new Operation(new Participation.Append(target, producer, sequence, List.of(value))));
@@ -91,19 +91,19 @@ final class ClientTransaction {
             return;
         }
         world.calls()
-                .<Answer>call(
+                .<Response>call(
                         client,
                         new Mail(Mail.Subject.APPEND, false, world.layout().shardOf(append.partition())),
                         () -> "" + append,
                         (leader, reply) -> leader.participation().append(append, reply),
-                        answer -> client.inTransaction(this, () -> answered(operation, answer)));
+                        response -> client.inTransaction(this, () -> responded(operation, response)));
     }
 
     private void sendOffset(Operation operation) {
         TxnOffsets request = new TxnOffsets(
                 member, producer, 0, Map.of(client.task().source(), new OffsetAndMetadata(endPosition)), false);
         world.calls()
-                .<Answer>call(
+                .<Response>call(
                         client,
                         new Mail(
                                 Mail.Subject.OFFSETS,
@@ -112,18 +112,18 @@ final class ClientTransaction {
                         () -> "" + request,
                         (leader, reply) ->
                                 leader.participation().addOffsets(client.task().group(), request, reply),
-                        answer -> client.inTransaction(this, () -> answered(operation, answer)));
+                        response -> client.inTransaction(this, () -> responded(operation, response)));
     }
 
-    private void answered(Operation operation, Optional<Answer> answer) {
+    private void responded(Operation operation, Optional<Response> response) {
         if (ending) {
             return;
         }
-        if (answer.isEmpty()) {
+        if (response.isEmpty()) {
             again(operation);
             return;
         }
-        ErrorCategory category = answer.get().category();
+        ErrorCategory category = response.get().category();
         if (category == null) {
             client.succeeded();
             inFlight--;
@@ -135,7 +135,7 @@ final class ClientTransaction {
             case PRODUCER_REFRESH_RETRIABLE -> refresh(operation);
             case ABORTABLE -> end(TransactionEnd.ABORT);
             case APPLICATION_RECOVERABLE -> client.giveUp();
-            case INVALID_CONFIGURATION -> throw new AssertionError("not a matter of configuration: " + answer.get());
+            case INVALID_CONFIGURATION -> throw new AssertionError("not a matter of configuration: " + response.get());
         }
     }
 

@@ -121,8 +121,8 @@ final class Coordination {
 
     /** Queries the coordinator now, and calls back once that state is durable. */
     <O> void whenDurable(Function<TransactionCoordinator, O> query, Consumer<O> reply) {
-        O answer = query.apply(coordinator);
-        leader.write(List.of(), () -> reply.accept(answer));
+        O response = query.apply(coordinator);
+        leader.write(List.of(), () -> reply.accept(response));
     }
 
     TransactionCoordinator coordinator() {

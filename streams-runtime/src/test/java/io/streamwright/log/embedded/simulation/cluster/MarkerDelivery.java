@@ -12,11 +12,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Delivers the markers of decided transactions again and again until they are acknowledged.
- *
- * <p>Owner: one simulation.
- */
+/** Delivers the markers of decided transactions again and again until they are acknowledged. */
 final class MarkerDelivery {
     private final World world;
     private final ShardLeader leader;
@@ -64,14 +60,14 @@ final class MarkerDelivery {
                             new Mail(Mail.Subject.MARKER, false, shard),
                             () -> marker + " for " + participant,
                             (other, reply) -> other.participation().mark(marker, participant, reply),
-                            answer -> answered(target, answer));
+                            response -> responded(target, response));
         }
     }
 
-    private void answered(Target target, Optional<MarkerOutcome> answer) {
+    private void responded(Target target, Optional<MarkerOutcome> response) {
         underWay.remove(target);
         if (leader.isActive()) {
-            answer.ifPresent(outcome -> react(target, outcome));
+            response.ifPresent(outcome -> react(target, outcome));
         }
     }
 

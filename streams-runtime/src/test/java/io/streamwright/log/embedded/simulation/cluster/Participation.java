@@ -35,10 +35,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Partitions and groups at work in the leader of their shard: carries out what they decide, and asks the coordinator to list them
- * before a transaction begins here.
- *
- * <p>Owner: one simulation.
+ * Runs partitions and groups on their shard's leader. Executes their decisions, and asks the coordinator to add them to
+ * a transaction before its first write.
  */
 final class Participation {
     private final World world;
@@ -50,7 +48,7 @@ final class Participation {
         this.leader = leader;
     }
 
-    /** The answer of a participant and what it writes down. */
+    /** A participant's response, with the records that it writes. */
     record Marked(List<StoredRecord> records, MarkerOutcome outcome) {}
 
     /**
@@ -112,11 +110,11 @@ final class Participation {
 
     // ---- data
 
-    void append(Append append, Consumer<Answer> reply) {
+    void append(Append append, Consumer<Response> reply) {
         if (world.directory().isDeleted(append.partition())) {
             UnknownTopicOrPartitionException gone =
                     new UnknownTopicOrPartitionException(append.partition() + " does not exist");
-            leader.write(List.of(), () -> reply.accept(Answer.of(gone, TransactionApi.PRODUCER)));
+            leader.write(List.of(), () -> reply.accept(Response.of(gone, TransactionApi.PRODUCER)));
             return;
         }
         boolean isOpen = partition(append.partition()).isOpen(append.producer());
@@ -131,12 +129,13 @@ final class Participation {
             } else {
                 leader.write(
                         List.of(),
-                        () -> reply.accept(Answer.of(transaction.errorOfFirstBatch(outcome), TransactionApi.PRODUCER)));
+                        () -> reply.accept(
+                                Response.of(transaction.errorOfFirstBatch(outcome), TransactionApi.PRODUCER)));
             }
         });
     }
 
-    private void append(Append append, boolean listed, Consumer<Answer> reply) {
+    private void append(Append append, boolean listed, Consumer<Response> reply) {
         AppendRequest request = new AppendRequest(
                 append.producer(), append.sequence(), append.values().size(), listed);
         Decision<PartitionRecord, AppendOutcome> decision =
@@ -149,7 +148,7 @@ final class Participation {
         TopicPartition name = new TopicPartition("topic", append.partition().partition());
         leader.write(
                 records,
-                () -> reply.accept(Answer.of(
+                () -> reply.accept(Response.of(
                         transaction(append.producer()).errorOf(decision.outcome(), name), TransactionApi.PRODUCER)));
     }
 
@@ -157,7 +156,7 @@ final class Participation {
         return new WriterTransaction("simulated", producer);
     }
 
-    /** An answer from before producers were forgotten here is not used: what it says may have ended and been forgotten since. */
+    /** Ignores a response that predates the last producer expiry: its transaction may have ended and expired since. */
     private void whenListed(ProducerIdentity producer, Participant participant, Consumer<AddOutcome> then) {
         long askedAfter = timesForgotten;
         world.calls()
@@ -166,18 +165,18 @@ final class Participation {
                         new Mail(Mail.Subject.ADD, false, Layout.COORDINATOR_SHARD),
                         () -> "add " + participant + " to " + producer,
                         (other, reply) -> other.coordination().add(producer, participant, reply),
-                        answer -> {
+                        response -> {
                             boolean isTooOld = timesForgotten != askedAfter
-                                    && world.protocol().dropsAnswersFromBeforeExpiry();
+                                    && world.protocol().dropsResponsesFromBeforeExpiry();
                             if (leader.isActive() && !isTooOld) {
-                                answer.ifPresent(then); // otherwise the client gets no answer either
+                                response.ifPresent(then); // otherwise the client gets no response either
                             }
                         });
     }
 
     // ---- offsets
 
-    void addOffsets(GroupId group, TxnOffsets request, Consumer<Answer> reply) {
+    void addOffsets(GroupId group, TxnOffsets request, Consumer<Response> reply) {
         boolean isOpen = group(group).isOpen(request.producer());
         if (isOpen || !world.protocol().asksBeforeFirstBatch()) {
             addOffsets(group, request, !isOpen, reply);
@@ -189,13 +188,13 @@ final class Participation {
             } else {
                 leader.write(
                         List.of(),
-                        () -> reply.accept(Answer.of(
+                        () -> reply.accept(Response.of(
                                 transaction(request.producer()).errorOf(outcome), TransactionApi.TRANSACTION)));
             }
         });
     }
 
-    private void addOffsets(GroupId group, TxnOffsets asked, boolean listed, Consumer<Answer> reply) {
+    private void addOffsets(GroupId group, TxnOffsets asked, boolean listed, Consumer<Response> reply) {
         TxnOffsets request =
                 new TxnOffsets(asked.member(), asked.producer(), asked.sequence(), asked.offsets(), listed);
         Decision<GroupRecord, TxnOffsetOutcome> decision = group(group).decideTxnOffsets(request, nowMs());
@@ -205,7 +204,7 @@ final class Participation {
         List<StoredRecord> records = apply(group, decision);
         leader.write(
                 records,
-                () -> reply.accept(Answer.of(
+                () -> reply.accept(Response.of(
                         transaction(asked.producer()).errorOf(decision.outcome(), group.name()),
                         TransactionApi.TRANSACTION)));
     }

@@ -79,7 +79,7 @@ public class Protocol {
     }
 
     /** Whether a response that a participant was added is ignored once producers have expired there. */
-    protected boolean dropsAnswersFromBeforeExpiry() {
+    protected boolean dropsResponsesFromBeforeExpiry() {
         return true;
     }
 

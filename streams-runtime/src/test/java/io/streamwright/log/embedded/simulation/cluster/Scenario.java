@@ -241,8 +241,8 @@ public final class Scenario {
         return world.durable().machines().coordinator().coordinatorEpoch();
     }
 
-    static <O> O present(Optional<O> answer) {
-        return answer.orElseThrow(() -> new AssertionError("no response"));
+    static <O> O present(Optional<O> response) {
+        return response.orElseThrow(() -> new AssertionError("no response"));
     }
 
     private OptionalInt leaderOf(Participant participant) {

@@ -16,10 +16,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that runs a task: opens its transactional id, finds out how far it got, and works in transactions. It does with an error
- * what the error's category asks for (KIP-1050), and knows nothing else of what went wrong.
- *
- * <p>Owner: one simulation.
+ * A process that runs a task: opens its transactional id, fetches its committed offset, and writes transactions. It
+ * handles errors only by their category (KIP-1050).
  */
 public final class TaskClient extends Endpoint {
     private static final int TRANSACTION_TIMEOUT_MS = 5_000;
@@ -58,7 +56,7 @@ public final class TaskClient extends Endpoint {
 
     // ---- life
 
-    /** Begins anew, with nothing but its name. */
+    /** Restarts with no state but its name. */
     void start() {
         comeBack();
         identity = null;
@@ -117,7 +115,7 @@ public final class TaskClient extends Endpoint {
         });
     }
 
-    /** Does the same again, as it was told to or as it got no answer. */
+    /** Retries after a retriable error or a lost response. */
     void again(Runnable action) {
         retries = world.calmForMs() > 0 ? retries + 1 : 0;
         world.checks().toldToRetry(name(), retries);
@@ -138,23 +136,23 @@ public final class TaskClient extends Endpoint {
                         new Mail(Mail.Subject.INIT, false, Layout.COORDINATOR_SHARD),
                         () -> "init " + request,
                         (leader, reply) -> leader.coordination().init(request, reply),
-                        answer -> proceed(() -> opened(request, answer)));
+                        response -> proceed(() -> opened(request, response)));
     }
 
-    private void opened(InitRequest request, Optional<InitOutcome> answer) {
+    private void opened(InitRequest request, Optional<InitOutcome> response) {
         ProducerIdentity known = request.known();
-        if (answer.isEmpty()) {
+        if (response.isEmpty()) {
             again(() -> open(known));
             return;
         }
-        InitOutcome outcome = answer.get();
+        InitOutcome outcome = response.get();
         if (outcome instanceof InitOutcome.Opened opened) {
             succeeded();
             given(opened.producer());
             join();
             return;
         }
-        Answer failure = Answer.of(outcome.error(request.transactionalId()), TransactionApi.TRANSACTION);
+        Response failure = Response.of(outcome.error(request.transactionalId()), TransactionApi.TRANSACTION);
         if (failure.category() == ErrorCategory.PRODUCER_RETRIABLE) {
             again(() -> open(known));
         } else {
@@ -181,15 +179,15 @@ public final class TaskClient extends Endpoint {
                         new Mail(Mail.Subject.GROUP, false, world.layout().shardOf(task.group())),
                         () -> "join " + memberId,
                         (leader, reply) -> leader.participation().join(task.group(), memberId, reply),
-                        answer -> proceed(() -> joined(answer)));
+                        response -> proceed(() -> joined(response)));
     }
 
-    private void joined(Optional<JoinOutcome> answer) {
-        if (answer.isPresent() && answer.get() instanceof JoinOutcome.Joined joined) {
+    private void joined(Optional<JoinOutcome> response) {
+        if (response.isPresent() && response.get() instanceof JoinOutcome.Joined joined) {
             succeeded();
             member = joined.member();
             fetch();
-        } else if (answer.isPresent() && answer.get() instanceof JoinOutcome.Full full) {
+        } else if (response.isPresent() && response.get() instanceof JoinOutcome.Full full) {
             expel(full.memberId());
         } else {
             again(this::join);
@@ -204,7 +202,7 @@ public final class TaskClient extends Endpoint {
                         new Mail(Mail.Subject.GROUP, false, world.layout().shardOf(task.group())),
                         () -> "expel " + memberId,
                         (leader, reply) -> leader.participation().leave(task.group(), memberId, reply),
-                        answer -> proceed(() -> again(this::join)));
+                        response -> proceed(() -> again(this::join)));
     }
 
     private void fetch() {
@@ -214,11 +212,11 @@ public final class TaskClient extends Endpoint {
                         new Mail(Mail.Subject.GROUP, false, world.layout().shardOf(task.group())),
                         () -> "fetch " + task.source(),
                         (leader, reply) -> leader.participation().fetch(task.group(), task.source(), reply),
-                        answer -> proceed(() -> fetched(answer)));
+                        response -> proceed(() -> fetched(response)));
     }
 
-    private void fetched(Optional<FetchOutcome> answer) {
-        if (answer.isPresent() && answer.get() instanceof FetchOutcome.Offsets offsets) {
+    private void fetched(Optional<FetchOutcome> response) {
+        if (response.isPresent() && response.get() instanceof FetchOutcome.Offsets offsets) {
             succeeded();
             OffsetAndMetadata committed = offsets.offsets().get(task.source());
             position = committed == null ? 0 : committed.offset();
@@ -248,7 +246,7 @@ public final class TaskClient extends Endpoint {
         return present;
     }
 
-    /** Runs what a transaction does next, unless it is not the present one any more. */
+    /** Runs a transaction's next step, unless that transaction is over. */
     void inTransaction(ClientTransaction of, Runnable action) {
         proceed(() -> {
             if (transaction == of) {
@@ -257,7 +255,7 @@ public final class TaskClient extends Endpoint {
         });
     }
 
-    /** An error of the category has ended the client's right to write: it opens its id anew. */
+    /** Reopens the transactional id after an error that ended the producer. */
     void giveUp() {
         transaction = null;
         boolean asOwner = world.time().happens(0.5);
@@ -265,7 +263,7 @@ public final class TaskClient extends Endpoint {
         if (known != null) {
             world.checks().faultOccurred(FaultKind.CLIENT_REOPENED_WITH_OLD_IDENTITY);
         }
-        world.trace(name(), () -> "gives up, and opens anew" + (asOwner ? " as " + known : ""));
+        world.trace(name(), () -> "gives up, and reopens" + (asOwner ? " as " + known : ""));
         later(50, 500, () -> open(known));
     }
 
@@ -280,16 +278,16 @@ public final class TaskClient extends Endpoint {
                         new Mail(Mail.Subject.END, false, Layout.COORDINATOR_SHARD),
                         () -> "end " + producer + " " + end,
                         (leader, reply) -> leader.coordination().end(producer, end, reply),
-                        answer -> inTransaction(ending, () -> ended(ending, end, answer)));
+                        response -> inTransaction(ending, () -> ended(ending, end, response)));
     }
 
-    private void ended(ClientTransaction ending, TransactionEnd end, Optional<EndOutcome> answer) {
-        if (answer.isEmpty()) {
+    private void ended(ClientTransaction ending, TransactionEnd end, Optional<EndOutcome> response) {
+        if (response.isEmpty()) {
             again(() -> inTransaction(ending, () -> end(ending, end)));
             return;
         }
-        EndOutcome outcome = answer.get();
-        world.checks().endAnswered(ending.producer(), end, outcome);
+        EndOutcome outcome = response.get();
+        world.checks().endResponseReceived(ending.producer(), end, outcome);
         if (outcome instanceof EndOutcome.Ended ended) {
             succeeded();
             given(ended.next());
@@ -302,7 +300,7 @@ public final class TaskClient extends Endpoint {
             return;
         }
         WriterTransaction writer = new WriterTransaction(task.transactionalId(), ending.producer());
-        Answer failure = Answer.of(writer.errorOf(outcome), TransactionApi.TRANSACTION);
+        Response failure = Response.of(writer.errorOf(outcome), TransactionApi.TRANSACTION);
         ErrorCategory category = failure.category();
         if (category == ErrorCategory.PRODUCER_RETRIABLE) {
             again(() -> inTransaction(ending, () -> end(ending, end)));

@@ -41,7 +41,7 @@ class EpochFaultsTest {
         assertThat(next.identity()).isEqualTo(before.next().next());
         assertThat(old.isRefused(P0, 11)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
         assertThat(old.isRefused(P1, 21)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
-        assertThat(old.answerToEnd(TransactionEnd.COMMIT)).isEqualTo(new EndOutcome.Fenced(next.identity()));
+        assertThat(old.responseToEnd(TransactionEnd.COMMIT)).isEqualTo(new EndOutcome.Fenced(next.identity()));
         next.writes(P0, 12).commits();
         scenario.comesToRest();
         assertThat(scenario.partition(P0).endOffset())
@@ -60,7 +60,7 @@ class EpochFaultsTest {
         ProducerIdentity higher = client.identity().next();
         Actor liar = scenario.client("id").claims(higher);
         // when
-        EndOutcome outcome = liar.answerToEnd(end);
+        EndOutcome outcome = liar.responseToEnd(end);
         // then
         assertThat(outcome).isEqualTo(new EndOutcome.UnknownIdentity(higher));
         assertThat(liar.categoryOf(outcome)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
@@ -84,7 +84,7 @@ class EpochFaultsTest {
         client.ends(end);
         ProducerIdentity second = client.identity();
         // when
-        EndOutcome outcome = client.answerToEnd(TransactionEnd.ABORT);
+        EndOutcome outcome = client.responseToEnd(TransactionEnd.ABORT);
         // then
         assertThat(outcome).isInstanceOf(EndOutcome.TryLater.class);
         assertThat(client.categoryOf(outcome)).isEqualTo(ErrorCategory.PRODUCER_RETRIABLE);
@@ -129,11 +129,11 @@ class EpochFaultsTest {
         Actor client = scenario.client("id").open().writes(P0, 10).commits();
         scenario.comesToRest();
         ProducerIdentity before = client.identity();
-        Network.Held answers = scenario.holdReplies(Subject.INIT);
+        Network.Held responses = scenario.holdReplies(Subject.INIT);
         assertThat(client.tryToOpen(before)).isEmpty();
         // when
         scenario.failOverCoordinator();
-        scenario.lose(answers);
+        scenario.lose(responses);
         client.openAgain();
         // then
         assertThat(client.identity()).isEqualTo(before.next());
@@ -155,10 +155,10 @@ class EpochFaultsTest {
         scenario.deliver(request, 1);
         client.ends(end).writes(P0, 11);
         // when
-        Network.Held answers = scenario.holdReplies(Subject.END);
+        Network.Held responses = scenario.holdReplies(Subject.END);
         scenario.deliver(request, 3);
-        scenario.runUntilHeld(answers, 3);
-        scenario.lose(answers);
+        scenario.runUntilHeld(responses, 3);
+        scenario.lose(responses);
         // then
         assertThat(scenario.known("id").state()).isEqualTo(TransactionState.ONGOING);
         assertThat(scenario.known("id").producer()).isEqualTo(client.identity());

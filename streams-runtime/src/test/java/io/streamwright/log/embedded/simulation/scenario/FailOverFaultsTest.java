@@ -76,13 +76,13 @@ class FailOverFaultsTest {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor client = scenario.client("id").open().writes(P0, 10).writes(P1, 20);
-        Network.Held answers = scenario.holdReplies(Subject.MARKER);
+        Network.Held responses = scenario.holdReplies(Subject.MARKER);
         client.ends(end);
         scenario.runUntil(() -> isTold(scenario, P0) && isTold(scenario, P1));
         // when
         scenario.crashCoordinator();
         assertThat(scenario.known("id").participants().unacknowledged()).hasSize(2);
-        scenario.lose(answers);
+        scenario.lose(responses);
         // then
         assertEnded(scenario, end, client);
     }
@@ -94,12 +94,12 @@ class FailOverFaultsTest {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor client = scenario.client("id").open().writes(P0, 10).writes(P1, 20);
-        Network.Held answers = scenario.holdReplies(Subject.MARKER);
+        Network.Held responses = scenario.holdReplies(Subject.MARKER);
         client.ends(end);
-        scenario.runUntilHeld(answers, 2);
+        scenario.runUntilHeld(responses, 2);
         // when
         scenario.coordinatorDiskFails(true);
-        scenario.deliver(answers, 1);
+        scenario.deliver(responses, 1);
         scenario.pass(10_000);
         // then
         assertThat(scenario.known("id").state().isPrepared()).isTrue();
@@ -156,12 +156,12 @@ class FailOverFaultsTest {
         Scenario scenario = Scenario.of(seed);
         Actor client = scenario.client("id").open().writes(P0, 10).writes(P1, 20);
         ProducerIdentity before = client.identity();
-        Network.Held answers = scenario.holdReplies(Subject.END);
+        Network.Held responses = scenario.holdReplies(Subject.END);
         assertThat(client.tryToEnd(end)).isEmpty();
-        assertThat(answers.count()).isEqualTo(1);
+        assertThat(responses.count()).isEqualTo(1);
         // when
         scenario.failOverCoordinator();
-        scenario.lose(answers);
+        scenario.lose(responses);
         client.ends(end);
         // then
         assertThat(client.identity()).isEqualTo(before.next());

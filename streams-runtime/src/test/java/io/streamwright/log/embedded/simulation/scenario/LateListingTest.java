@@ -4,7 +4,7 @@ import static io.streamwright.log.embedded.simulation.cluster.Scenario.P0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.embedded.coordinator.TransactionState;
-import io.streamwright.log.embedded.simulation.broken.AnswersFromBeforeExpiry;
+import io.streamwright.log.embedded.simulation.broken.ResponsesFromBeforeExpiry;
 import io.streamwright.log.embedded.simulation.check.Violation;
 import io.streamwright.log.embedded.simulation.cluster.Actor;
 import io.streamwright.log.embedded.simulation.cluster.Layout;
@@ -78,7 +78,7 @@ class LateListingTest {
 
     private static boolean isFoundWithoutTheRule(long seed, Consumer<Actor> request, Predicate<Scenario> forgotten) {
         try {
-            lateListing(seed, new AnswersFromBeforeExpiry(), request, forgotten);
+            lateListing(seed, new ResponsesFromBeforeExpiry(), request, forgotten);
             return false;
         } catch (Violation found) {
             assertThat(found.rule()).isEqualTo("S6OldEpochIsRefused");

@@ -87,10 +87,10 @@ class ListingFaultsTest {
 
     private static void assertIsNotTaken(Scenario scenario, Network.Held batch) {
         long endOffset = scenario.partition(P0).endOffset();
-        Network.Held answers = scenario.holdReplies(Subject.APPEND);
+        Network.Held responses = scenario.holdReplies(Subject.APPEND);
         scenario.deliver(batch, 3);
-        scenario.runUntilHeld(answers, 3);
-        scenario.lose(answers);
+        scenario.runUntilHeld(responses, 3);
+        scenario.lose(responses);
         assertThat(scenario.partition(P0).endOffset()).isEqualTo(endOffset);
     }
 
@@ -107,9 +107,9 @@ class ListingFaultsTest {
         client.ends(end);
         scenario.comesToRest();
         // when
-        Network.Held answers = scenario.holdReplies(Subject.APPEND);
+        Network.Held responses = scenario.holdReplies(Subject.APPEND);
         scenario.deliver(listed, 1);
-        scenario.runUntilHeld(answers, 1);
+        scenario.runUntilHeld(responses, 1);
         // then
         assertThat(scenario.partition(P0).endOffset()).as("the marker").isEqualTo(1);
         assertThat(scenario.partition(P0).openTransactions()).isEmpty();
@@ -201,14 +201,14 @@ class ListingFaultsTest {
         // given
         Scenario scenario = Scenario.of(seed);
         Actor client = scenario.client("id").open();
-        Network.Held answers = scenario.holdReplies(Subject.APPEND);
+        Network.Held responses = scenario.holdReplies(Subject.APPEND);
         client.send(P0, 10);
-        scenario.runUntilHeld(answers, 1);
+        scenario.runUntilHeld(responses, 1);
         client.send(P0, 11, 12);
-        scenario.runUntilHeld(answers, 2);
+        scenario.runUntilHeld(responses, 2);
         // when
         scenario.crash(P0);
-        scenario.lose(answers);
+        scenario.lose(responses);
         client.writesAgain(1);
         client.writesAgain(0);
         // then

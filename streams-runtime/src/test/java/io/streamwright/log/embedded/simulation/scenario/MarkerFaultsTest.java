@@ -38,20 +38,20 @@ class MarkerFaultsTest {
         Scenario scenario = Scenario.onOneNode(1);
         Actor client = scenario.client("id").open().writes(P0, 10);
         Network.Held marker = scenario.hold(Subject.MARKER);
-        Network.Held answers = scenario.holdReplies(Subject.MARKER);
+        Network.Held responses = scenario.holdReplies(Subject.MARKER);
         client.ends(end);
         scenario.runUntilHeld(marker, 1);
         scenario.deliver(marker, 1);
-        scenario.runUntilHeld(answers, 1);
+        scenario.runUntilHeld(responses, 1);
         if (restarted) {
             scenario.failOver(P0);
         }
-        int answered = answers.count();
+        int responded = responses.count();
         // when
         scenario.deliver(marker, times);
-        scenario.runUntilHeld(answers, answered + times);
+        scenario.runUntilHeld(responses, responded + times);
         assertThat(scenario.known("id").state().isPrepared()).isTrue();
-        scenario.lose(answers);
+        scenario.lose(responses);
         // then
         scenario.comesToRest();
         assertThat(scenario.partition(P0).endOffset())
@@ -79,10 +79,10 @@ class MarkerFaultsTest {
             scenario.failOver(P0);
         }
         // when
-        Network.Held answers = scenario.holdReplies(Subject.MARKER);
+        Network.Held responses = scenario.holdReplies(Subject.MARKER);
         scenario.deliver(marker, times);
-        scenario.runUntilHeld(answers, times);
-        scenario.lose(answers);
+        scenario.runUntilHeld(responses, times);
+        scenario.lose(responses);
         // then
         assertThat(scenario.recovered(P0).isOpen(client.identity())).isTrue();
         assertThat(scenario.partition(P0).endOffset())
@@ -109,10 +109,10 @@ class MarkerFaultsTest {
         scenario.comesToRest();
         client.writes(P0, 11);
         // when
-        Network.Held answers = scenario.holdReplies(Subject.MARKER);
+        Network.Held responses = scenario.holdReplies(Subject.MARKER);
         scenario.deliver(old, 2);
-        scenario.runUntilHeld(answers, 2);
-        scenario.deliver(answers, 1);
+        scenario.runUntilHeld(responses, 2);
+        scenario.deliver(responses, 1);
         // then
         assertThat(scenario.partition(P0).endOffset())
                 .as("two records, one marker")
@@ -140,15 +140,15 @@ class MarkerFaultsTest {
         scenario.runUntil(() -> scenario.recovered(P0).snapshot().producers().isEmpty());
         scenario.failOver(P0);
         // when
-        Network.Held answers = scenario.holdReplies(Subject.MARKER);
+        Network.Held responses = scenario.holdReplies(Subject.MARKER);
         scenario.deliver(old, 2);
-        scenario.runUntilHeld(answers, 2);
+        scenario.runUntilHeld(responses, 2);
         // then
         assertThat(scenario.recovered(P0).endOffset())
                 .as("one record, one marker")
                 .isEqualTo(2);
         assertThat(scenario.recovered(P0).coordinatorEpoch()).isEqualTo(2);
-        scenario.lose(answers);
+        scenario.lose(responses);
         scenario.client("id").open().writes(P0, 11).commits();
         scenario.comesToRest();
         assertThat(scenario.read(P0)).containsExactly(10L, 11L);
@@ -163,12 +163,12 @@ class MarkerFaultsTest {
         Actor committing = scenario.client("a").open().writes(P0, 10).writes(P1, 20);
         Actor aborting = scenario.client("b").open().writes(P0, 11).writes(P1, 21);
         scenario.depose(P1);
-        Network.Held answers = scenario.holdReplies(Subject.MARKER);
+        Network.Held responses = scenario.holdReplies(Subject.MARKER);
         committing.commits();
         aborting.aborts();
-        scenario.runUntilHeld(answers, 2);
+        scenario.runUntilHeld(responses, 2);
         // when
-        scenario.deliver(answers, 2);
+        scenario.deliver(responses, 2);
         scenario.pass(5_000);
         // then
         assertThat(scenario.known("a").state()).isEqualTo(TransactionState.PREPARE_COMMIT);

@@ -45,17 +45,17 @@ class OffsetFaultsTest {
         Scenario scenario = Scenario.of(seed);
         Actor client = scenario.client("id").open().addsOffset(4).commits().addsOffset(5);
         Network.Held marker = scenario.hold(Subject.MARKER);
-        Network.Held answers = scenario.holdReplies(Subject.MARKER);
+        Network.Held responses = scenario.holdReplies(Subject.MARKER);
         client.ends(end);
         scenario.runUntilHeld(marker, 1);
         assertThat(fetch(scenario)).as("decided, and the group does not know").isEqualTo(UNSTABLE);
         // when
         scenario.deliver(marker, 1);
-        scenario.runUntilHeld(answers, 1);
+        scenario.runUntilHeld(responses, 1);
         scenario.crash(GROUP);
         // then
         assertThat(fetch(scenario)).isEqualTo(offset(end == TransactionEnd.COMMIT ? 5 : 4));
-        scenario.lose(answers);
+        scenario.lose(responses);
         scenario.comesToRest();
         client.addsOffset(6).commits();
         scenario.comesToRest();
@@ -80,13 +80,13 @@ class OffsetFaultsTest {
         Scenario scenario = Scenario.onOneNode(1);
         Actor client = scenario.client("id").open().joins();
         Network.Held listed = scenario.holdReplies(Subject.ADD);
-        Network.Held answers = scenario.holdReplies(Subject.OFFSETS);
+        Network.Held responses = scenario.holdReplies(Subject.OFFSETS);
         client.sendOffset(5);
         scenario.runUntilHeld(listed, 1);
         change.accept(scenario, client);
         // when
         scenario.deliver(listed, 1);
-        scenario.runUntilHeld(answers, 1);
+        scenario.runUntilHeld(responses, 1);
         // then
         assertThat(scenario.group().producers()).as("nothing is pending").isEmpty();
         client.commits();
@@ -200,9 +200,9 @@ class OffsetFaultsTest {
         client.ends(end);
         scenario.comesToRest();
         // when
-        Network.Held answers = scenario.holdReplies(Subject.OFFSETS);
+        Network.Held responses = scenario.holdReplies(Subject.OFFSETS);
         scenario.deliver(late, 3);
-        scenario.runUntilHeld(answers, 3);
+        scenario.runUntilHeld(responses, 3);
         // then
         OptionalLong kept = end == TransactionEnd.COMMIT ? OptionalLong.of(5) : OptionalLong.empty();
         assertThat(scenario.committedOffset()).isEqualTo(kept);
@@ -223,9 +223,9 @@ class OffsetFaultsTest {
         client.addsOffset(6);
         // when
         scenario.failOver(GROUP);
-        Network.Held answers = scenario.holdReplies(Subject.OFFSETS);
+        Network.Held responses = scenario.holdReplies(Subject.OFFSETS);
         scenario.deliver(first, 3);
-        scenario.runUntilHeld(answers, 3);
+        scenario.runUntilHeld(responses, 3);
         client.commits();
         scenario.comesToRest();
         // then

@@ -74,7 +74,7 @@ class TimeoutFaultsTest {
         ProducerIdentity before = client.identity();
         aborted.accept(scenario, client);
         // when
-        EndOutcome outcome = client.answerToEnd(TransactionEnd.COMMIT);
+        EndOutcome outcome = client.responseToEnd(TransactionEnd.COMMIT);
         // then
         assertThat(outcome).isEqualTo(new EndOutcome.TimedOut(before.next()));
         assertThat(client.categoryOf(outcome)).isEqualTo(ErrorCategory.ABORTABLE);
@@ -151,7 +151,7 @@ class TimeoutFaultsTest {
         assertThat(stalled.isRefused(P0, 11)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
         assertThat(stalled.isRefused(P1, 21)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
         assertThat(stalled.offsetIsRefused(5)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
-        assertThat(stalled.answerToEnd(TransactionEnd.COMMIT)).isEqualTo(new EndOutcome.Fenced(next.identity()));
+        assertThat(stalled.responseToEnd(TransactionEnd.COMMIT)).isEqualTo(new EndOutcome.Fenced(next.identity()));
         next.writes(P0, 12).commits();
         scenario.comesToRest();
         assertThat(scenario.read(P0)).containsExactly(12L);
@@ -166,10 +166,10 @@ class TimeoutFaultsTest {
                         Arguments.of(situation("nothing", (scenario, client) -> {}), granted),
                         Arguments.of(
                                 situation("an abort whose response was lost", (scenario, client) -> {
-                                    Network.Held answers = scenario.holdReplies(Subject.END);
+                                    Network.Held responses = scenario.holdReplies(Subject.END);
                                     assertThat(client.tryToEnd(TransactionEnd.ABORT))
                                             .isEmpty();
-                                    scenario.lose(answers);
+                                    scenario.lose(responses);
                                 }),
                                 granted),
                         Arguments.of(
@@ -218,7 +218,7 @@ class TimeoutFaultsTest {
         situation.accept(scenario, client);
         // when
         for (int i = 0; i < 3; i++) {
-            EndOutcome outcome = client.claims(identity).answerToEnd(TransactionEnd.ABORT);
+            EndOutcome outcome = client.claims(identity).responseToEnd(TransactionEnd.ABORT);
             // then
             assertThat(outcome).isInstanceOf(expected);
             if (!(outcome instanceof EndOutcome.Ended)) {

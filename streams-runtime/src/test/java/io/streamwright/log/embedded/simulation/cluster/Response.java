@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param category null for a success
  * @param error the class of the exception; null for a success
  */
-public record Answer(
+public record Response(
         @Nullable ErrorCategory category, @Nullable Class<?> error) {
     private static final ErrorClassifier CLASSIFIER = ErrorClassifier.standard();
 
-    static Answer of(@Nullable KafkaException failure, TransactionApi api) {
+    static Response of(@Nullable KafkaException failure, TransactionApi api) {
         return failure == null
-                ? new Answer(null, null)
-                : new Answer(CLASSIFIER.classify(failure, api), failure.getClass());
+                ? new Response(null, null)
+                : new Response(CLASSIFIER.classify(failure, api), failure.getClass());
     }
 
     @Override

@@ -34,6 +34,7 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,10 +43,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whatever a program's transaction error handler or classifier answers, and whenever: the application says what was wrong with the
- * answer, hangs never, and loses nothing.
+ * An invalid or slow response from a transaction error handler or classifier is reported, without a hang or data loss.
  */
-class ErrorHandlerAnswersTest {
+@Tag("slow")
+class ErrorHandlerResponsesTest {
     private static final String STRUCK = "app-0_0";
     private static final String OTHER = "app-1_0";
     private static final Set<LogCall> CALLS = EnumSet.of(
@@ -75,7 +76,7 @@ class ErrorHandlerAnswersTest {
         harness.close();
     }
 
-    /** What no handler may do; the error has a category that a retry is illegal for. */
+    /** Illegal handler responses. The error's category does not allow a retry. */
     private enum Nonsense {
         NOTHING("returned null"),
         ILLEGAL("returned RETRY"),
@@ -89,7 +90,7 @@ class ErrorHandlerAnswersTest {
         }
 
         @Nullable
-        TransactionErrorResponse answer() {
+        TransactionErrorResponse response() {
             return switch (this) {
                 case NOTHING -> null;
                 case ILLEGAL -> retry();
@@ -106,15 +107,15 @@ class ErrorHandlerAnswersTest {
 
     @ParameterizedTest
     @MethodSource("nonsenseAtEveryCall")
-    void handlerThatAnswersNonsense_stopsTheApplicationCleanlyAndSaysWhatIsWrong(LogCall call, Nonsense nonsense)
+    void handlerThatReturnsNonsense_stopsTheApplicationCleanlyAndSaysWhatIsWrong(LogCall call, Nonsense nonsense)
             throws Exception {
         TransactionErrorHandler handler =
-                context -> isCauseOfAbort(context.cause()) ? abortAndRewind() : nonsense.answer();
+                context -> isCauseOfAbort(context.cause()) ? abortAndRewind() : nonsense.response();
 
         String message = messageOfStop(call, new Properties(), handler);
 
         assertThat(message)
-                .contains("injected") // what the handler was asked about
+                .contains("injected") // the original error
                 .contains("transaction.error.handler")
                 .contains(handler.getClass().getName())
                 .contains(nonsense.complaint);
@@ -135,7 +136,7 @@ class ErrorHandlerAnswersTest {
 
     @ParameterizedTest(name = "{0}, {2}")
     @MethodSource("wrongClassifiersAtEveryCall")
-    void classifierWithoutAnAnswer_stopsTheApplicationCleanlyAndSaysWhatIsWrong(
+    void classifierWithoutAResponse_stopsTheApplicationCleanlyAndSaysWhatIsWrong(
             LogCall call, ErrorClassifier classifier, String complaint) throws Exception {
         Properties settings = new Properties();
         settings.put("transaction.error.classifier", classifier);
@@ -156,7 +157,7 @@ class ErrorHandlerAnswersTest {
         assertThat(failures.get(0)).hasMessageContaining("APPLICATION_RECOVERABLE");
     }
 
-    /** Strikes a call, checks that the application stops and that the next run finishes, and returns what it said. */
+    /** Fails a call, checks that the application stops and that the next run finishes, and returns the error. */
     private String messageOfStop(LogCall call, Properties settings, TransactionErrorHandler handler) throws Exception {
         // given
         beside.write();
@@ -188,7 +189,7 @@ class ErrorHandlerAnswersTest {
         words.write();
         words.writeDump();
         beside.writeDump();
-        harness.runToEnd(program());
+        harness.runToEnd(topology());
         words.assertExactlyOnce();
         beside.assertExactlyOnce();
     }
@@ -281,7 +282,7 @@ class ErrorHandlerAnswersTest {
         assertThat(asked.await(AppHarness.LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
         // when
         boolean closed = app.close(AppHarness.LONG);
-        // then it says that the letter is not written
+        // then it says that the dead letter is not written
         assertThat(closed).isTrue();
         assertThat(judged.getCount()).isZero();
         assertThat(failures.get(0).getSuppressed())
@@ -334,7 +335,7 @@ class ErrorHandlerAnswersTest {
     private StreamsApp application(Properties more, TransactionErrorHandler handler) {
         Properties settings = harness.settings("commit.interval.ms", "5", "retry.backoff.ms", "1");
         settings.putAll(more);
-        StreamsApp app = new StreamsApp(program(), settings, log);
+        StreamsApp app = new StreamsApp(topology(), settings, log);
         app.setTransactionErrorHandler(handler);
         app.setUncaughtExceptionHandler(failure -> {
             failures.add(failure);
@@ -348,7 +349,7 @@ class ErrorHandlerAnswersTest {
         return app;
     }
 
-    private Topology program() {
+    private Topology topology() {
         return beside.addTo(words.addTo(new Topology()));
     }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /** Decides which repartition topics have watermarks, and lists the tasks that write them. Immutable. */
-final class WatermarkPlan {
+final class WatermarkLayout {
     private final Map<Integer, TimeFlow> flows = new HashMap<>();
     private final ListMultimap<String, Writer> writers = ArrayListMultimap.create();
     private final ListMultimap<String, TaskSpec> readers = ArrayListMultimap.create();
@@ -29,7 +29,7 @@ final class WatermarkPlan {
     private final Set<TopicPartition> partitions = new HashSet<>();
     private final List<TaskSpec> tasks;
 
-    WatermarkPlan(Blueprint topology, List<TaskSpec> tasks, String applicationId, TimeSettings settings) {
+    WatermarkLayout(Blueprint topology, List<TaskSpec> tasks, String applicationId, TimeSettings settings) {
         this.tasks = tasks;
         topology.subTopologies().forEach(part -> flows.put(part.id(), new TimeFlow(part, topology, applicationId)));
         for (TaskSpec task : tasks) {

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Properties;
 
 /** Waits for an ACL to be granted or a topic to be created, instead of stopping. */
-final class WaitForTheMissingRight {
-    private WaitForTheMissingRight() {}
+final class WaitForTheMissingAcl {
+    private WaitForTheMissingAcl() {}
 
     static void addTo(Properties settings) {
         // recipe: begin

@@ -18,7 +18,7 @@ import java.util.Set;
  * There are two exceptions: an expired id is unknown, and a client is fenced once a newer owner has ended a
  * transaction.
  */
-final class S11RetryOfEndGetsItsAnswer implements Checker {
+final class S11RetryOfEndGetsItsResponse implements Checker {
     private final History history = new History();
     private final Map<String, Long> producerIds = new HashMap<>();
     private final Set<Long> forgotten = new HashSet<>();
@@ -35,7 +35,7 @@ final class S11RetryOfEndGetsItsAnswer implements Checker {
     }
 
     @Override
-    public void endAnswered(World world, ProducerIdentity producer, TransactionEnd end, EndOutcome outcome) {
+    public void endResponseReceived(World world, ProducerIdentity producer, TransactionEnd end, EndOutcome outcome) {
         EndedTransaction decision = history.decision(producer);
         boolean wasGranted = outcome instanceof EndOutcome.Ended;
         boolean wasDecidedSo =

@@ -25,11 +25,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Kafka Streams applications run here with only their imports changed, and write the same records. */
-final class PortedProgramsTest {
+final class PortedApplicationsTest {
     private static final Path HERE = Path.of("src/test/java/io/streamwright/porting");
     private static final int RECORDS = 400;
     private static final long SEED =
-            Long.getLong("porting.seed", 7); // again: mvn test -Dtest=PortedProgramsTest -Dporting.seed=N
+            Long.getLong("porting.seed", 7); // again: mvn test -Dtest=PortedApplicationsTest -Dporting.seed=N
 
     @TempDir
     private Path directory;

@@ -7,9 +7,9 @@ import io.streamwright.log.embedded.simulation.cluster.Protocol;
  * request. Only a scripted scenario finds this: random runs do not time out and expire a transaction while a response
  * is in flight.
  */
-public final class AnswersFromBeforeExpiry extends Protocol {
+public final class ResponsesFromBeforeExpiry extends Protocol {
     @Override
-    protected boolean dropsAnswersFromBeforeExpiry() {
+    protected boolean dropsResponsesFromBeforeExpiry() {
         return false;
     }
 }
