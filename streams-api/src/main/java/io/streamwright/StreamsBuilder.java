@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Use only on the thread that builds the topology.
  */
 public class StreamsBuilder {
-    private final DslBuilder program = new DslBuilder();
+    private final DslBuilder dsl = new DslBuilder();
     private final @Nullable TopologyConfig config;
 
     /** Creates an empty builder. */
@@ -97,7 +97,7 @@ public class StreamsBuilder {
         if (distinct.isEmpty()) {
             throw new TopologyException("a stream reads no topic: name at least one, or give a pattern");
         }
-        return program.stream(distinct, requireNonNull(consumed, "consumed cannot be null"));
+        return dsl.stream(distinct, requireNonNull(consumed, "consumed cannot be null"));
     }
 
     /** Reads all topics whose names match as one stream, as configured. */
@@ -114,7 +114,7 @@ public class StreamsBuilder {
      */
     public <K extends @Nullable Object, V extends @Nullable Object> KStream<K, V> stream(
             Pattern topicPattern, Consumed<K, V> consumed) {
-        return program.stream(
+        return dsl.stream(
                 requireNonNull(topicPattern, "topic pattern cannot be null"),
                 requireNonNull(consumed, "consumed cannot be null"));
     }
@@ -127,7 +127,7 @@ public class StreamsBuilder {
      */
     public <K extends @Nullable Object, V extends @Nullable Object> KTable<K, V> table(
             String topic, Consumed<K, V> consumed, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
-        return program.table(
+        return dsl.table(
                 requireNonNull(topic, "topic cannot be null"),
                 requireNonNull(consumed, "consumed cannot be null"),
                 requireNonNull(materialized, "materialized cannot be null"));
@@ -177,7 +177,7 @@ public class StreamsBuilder {
      */
     public <K extends @Nullable Object, V extends @Nullable Object> GlobalKTable<K, V> globalTable(
             String topic, Consumed<K, V> consumed, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
-        return program.globalTable(
+        return dsl.globalTable(
                 requireNonNull(topic, "topic cannot be null"),
                 requireNonNull(consumed, "consumed cannot be null"),
                 requireNonNull(materialized, "materialized cannot be null"));
@@ -196,7 +196,7 @@ public class StreamsBuilder {
             String topic,
             Consumed<KIn, VIn> consumed,
             ProcessorSupplier<KIn, VIn, Void, Void> stateUpdateSupplier) {
-        program.addGlobalStore(
+        dsl.addGlobalStore(
                 requireNonNull(storeBuilder, "store builder cannot be null"),
                 requireNonNull(topic, "topic cannot be null"),
                 requireNonNull(consumed, "consumed cannot be null"),
@@ -211,7 +211,7 @@ public class StreamsBuilder {
      * @return this
      */
     public StreamsBuilder addStateStore(StoreBuilder<?> builder) {
-        program.addStateStore(requireNonNull(builder, "store builder cannot be null"));
+        dsl.addStateStore(requireNonNull(builder, "store builder cannot be null"));
         return this;
     }
 
@@ -225,7 +225,7 @@ public class StreamsBuilder {
     }
 
     private Topology build(Set<Optimization> optimizations) {
-        Topology topology = program.topology(optimizations, config == null ? new Topology() : newTopology(config));
+        Topology topology = dsl.topology(optimizations, config == null ? new Topology() : newTopology(config));
         if (config != null && config.ensureExplicitInternalResourceNaming) {
             topology.graph().requireGivenNames();
         }

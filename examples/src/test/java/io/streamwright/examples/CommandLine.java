@@ -33,6 +33,6 @@ public final class CommandLine {
         return new Outcome(exitCode, out.toString(UTF_8), err.toString(UTF_8));
     }
 
-    /** What a command line led to. */
+    /** The result of running a command. */
     public record Outcome(int exitCode, String out, String err) {}
 }

@@ -12,12 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code examples/run} as a person does, but with the classes of this build. */
 @Timeout(120)
+@Tag("process")
 final class RunScriptTest {
     private static final Path SCRIPT = Path.of("run").toAbsolutePath();
 

@@ -143,7 +143,7 @@ final class ForeignKeyLowering {
                 new SinkNode.FixedTopic(topic),
                 keys == null ? null : keys.serializer(),
                 responseSerializer(values),
-                TopicPartitioners.ofAnswers(node.options().partitioner())));
+                TopicPartitioners.ofResponses(node.options().partitioner())));
         addSource(names.source(), topic, keys, responseDeserializer(values));
         copartition(names.source(), node.left());
         graph.addProcessor(

@@ -38,16 +38,16 @@ final class DeadLetters {
         if (topic == null) {
             return List.of();
         }
-        var letter = new ProducerRecord<>(
+        var deadLetter = new ProducerRecord<>(
                 topic, null, context.timestamp(), context.sourceRawKey(), context.sourceRawValue(), context.headers());
-        Headers headers = letter.headers();
+        Headers headers = deadLetter.headers();
         headers.add(PREFIX + "exception", bytes(exception.getClass().getName()));
         headers.add(PREFIX + "message", bytes(exception.getMessage()));
         headers.add(PREFIX + "stacktrace", bytes(Throwables.getStackTraceAsString(exception)));
         headers.add(PREFIX + "topic", bytes(context.topic()));
         headers.add(PREFIX + "partition", bytes(String.valueOf(context.partition())));
         headers.add(PREFIX + "offset", bytes(String.valueOf(context.offset())));
-        return List.of(letter);
+        return List.of(deadLetter);
     }
 
     /** A header without a value says that there is none: no message, or no topic in a punctuation. */

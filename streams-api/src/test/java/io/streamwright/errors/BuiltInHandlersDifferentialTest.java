@@ -37,7 +37,7 @@ final class BuiltInHandlersDifferentialTest {
 
     private static final int PLACES = 100;
     private static final Map<String, ?> WITH_TOPIC =
-            Map.of("errors.dead.letter.queue.topic.name", "letters", "application.id", "a");
+            Map.of("errors.dead.letter.queue.topic.name", "dead-letters", "application.id", "a");
     private static final Map<String, ?> WITHOUT_TOPIC = Map.of("application.id", "a");
 
     private static final ProducerRecord<byte[], byte[]> OUTPUT = new ProducerRecord<>("out", new byte[] {9});
@@ -131,7 +131,7 @@ final class BuiltInHandlersDifferentialTest {
                 .deadLetterQueueRecords();
         // then
         assertThat(deadLetters).singleElement().satisfies(deadLetter -> {
-            assertThat(deadLetter.topic()).isEqualTo("letters");
+            assertThat(deadLetter.topic()).isEqualTo("dead-letters");
             assertThat(deadLetter.partition()).isNull();
             assertThat(deadLetter.timestamp()).isEqualTo(5);
             assertThat(deadLetter.key()).containsExactly(2);

@@ -115,7 +115,7 @@ final class HandlerVocabularyTest {
     void deadLettersOfAResponse_areCopied(
             Function<List<ProducerRecord<byte[], byte[]>>, List<ProducerRecord<byte[], byte[]>>> response) {
         // given
-        var deadLetter = new ProducerRecord<byte[], byte[]>("letters", new byte[0]);
+        var deadLetter = new ProducerRecord<byte[], byte[]>("dead-letters", new byte[0]);
         List<ProducerRecord<byte[], byte[]>> given = new ArrayList<>(List.of(deadLetter));
         // when
         List<ProducerRecord<byte[], byte[]>> deadLetters = response.apply(given);

@@ -94,9 +94,9 @@ final class PartitionCounts {
 
     /** Returns the partition count of an existing topic or a resolved repartition topic. */
     int of(TopicRef topic) {
-        Integer planned = topic.internal() ? repartition.get(topic.name()) : null;
-        if (planned != null) {
-            return planned;
+        Integer expected = topic.internal() ? repartition.get(topic.name()) : null;
+        if (expected != null) {
+            return expected;
         }
         return topics.partitionCount(topic.resolve(applicationId))
                 .orElseThrow(() -> new TopologyException("topic " + topic.resolve(applicationId) + " does not exist"));

@@ -155,7 +155,7 @@ final class RunningApp {
                 new Subscription(topology, applicationId),
                 log.topics(),
                 topics -> LayoutResolver.resolve(topology, applicationId, topics, InternalTopicSettings.of(config)),
-                services.localTasks()::planned);
+                services.localTasks()::allTasks);
     }
 
     private void leaveGroup(boolean keepsMembership) {

@@ -39,18 +39,18 @@ final class TopologyCheck {
      *
      * @throws TopologyException if it has no source or serdes are missing; lists every affected node
      */
-    static void check(Blueprint program, RuntimeSettings settings) {
-        if (program.subTopologies().isEmpty() && program.globals().isEmpty()) {
+    static void check(Blueprint blueprint, RuntimeSettings settings) {
+        if (blueprint.subTopologies().isEmpty() && blueprint.globals().isEmpty()) {
             throw new TopologyException(
                     "the topology is empty: it reads no topic; add a source with StreamsBuilder.stream"
                             + " or Topology.addSource");
         }
-        loops(program).forEach(LOG::warn);
+        loops(blueprint).forEach(LOG::warn);
         Serde<?> keySerde = settings.keySerde().get();
         Serde<?> valueSerde = settings.valueSerde().get();
         List<String> missing = new ArrayList<>();
-        List<SubTopology> parts = new ArrayList<>(program.subTopologies());
-        parts.addAll(program.globals());
+        List<SubTopology> parts = new ArrayList<>(blueprint.subTopologies());
+        parts.addAll(blueprint.globals());
         for (SubTopology part : parts) {
             for (TopologyNode node : part.nodes()) {
                 if (node instanceof SourceNode source) {
@@ -69,7 +69,7 @@ final class TopologyCheck {
                 }
             }
             for (String store : new TreeSet<>(part.stores())) {
-                StoreNode node = Objects.requireNonNull(program.stores().get(store));
+                StoreNode node = Objects.requireNonNull(blueprint.stores().get(store));
                 if (node.builder() instanceof SpecifiedStoreBuilder<?> builder) {
                     String label = "store " + store + " of " + firstUser(part, node);
                     noteIfMissing(label, "key", builder.spec().keySerde(), keySerde, missing);
@@ -97,11 +97,11 @@ final class TopologyCheck {
     }
 
     /** Returns a warning for each sink whose output can reach it again. */
-    static List<String> loops(Blueprint program) {
+    static List<String> loops(Blueprint blueprint) {
         MutableGraph<String> flow = GraphBuilder.directed().build();
         Map<SourceNode, String> sources = new LinkedHashMap<>();
         Map<SinkNode, String> sinks = new LinkedHashMap<>();
-        for (SubTopology part : program.subTopologies()) {
+        for (SubTopology part : blueprint.subTopologies()) {
             for (TopologyNode node : part.nodes()) {
                 node.parents().forEach(parent -> flow.putEdge(parent, node.name()));
                 if (node instanceof SourceNode source) {

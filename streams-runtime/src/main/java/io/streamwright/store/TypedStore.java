@@ -101,16 +101,16 @@ public abstract class TypedStore<K, V> implements StateStore {
     /** Runs a query on the current content, which inside a task includes uncommitted writes. */
     @Override
     public <R> QueryResult<R> query(Query<R> query, PositionBound positionBound, QueryConfig config) {
-        return QueryExecutor.answer(this, query, positionBound, config, standing());
+        return QueryExecutor.answer(this, query, positionBound, config, status());
     }
 
     /** Returns the input offsets of the last commit. */
     @Override
     public Position getPosition() {
-        return standing().position();
+        return status().position();
     }
 
-    private StoreStatus standing() {
+    private StoreStatus status() {
         Ground<K, V> current = ground();
         return new StoreStatus(current.task, current.bytes.consumed());
     }

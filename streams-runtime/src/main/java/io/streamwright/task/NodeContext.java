@@ -216,7 +216,7 @@ final class NodeContext
         if (reason == DropReason.LATE && faults.writesDeadLetters()) {
             task.drops()
                     .deadLetter(node.name(), task.cursor(), detail)
-                    .ifPresent(letter -> faults.writeLate(task.faultContext(node), letter));
+                    .ifPresent(deadLetter -> faults.writeLate(task.faultContext(node), deadLetter));
         }
         return task.drops().count(node.name(), reason);
     }

@@ -19,9 +19,9 @@ final class DriverTopics {
     private final Set<String> written;
     private final List<Pattern> patterns;
 
-    DriverTopics(Blueprint program, String applicationId) {
+    DriverTopics(Blueprint blueprint, String applicationId) {
         internalPrefix = applicationId + "-";
-        List<SourceNode> sources = Stream.concat(program.subTopologies().stream(), program.globals().stream())
+        List<SourceNode> sources = Stream.concat(blueprint.subTopologies().stream(), blueprint.globals().stream())
                 .flatMap(part -> part.nodes().stream())
                 .filter(SourceNode.class::isInstance)
                 .map(SourceNode.class::cast)
@@ -35,7 +35,7 @@ final class DriverTopics {
                         topics(sources).filter(topic -> !topic.internal()).map(TopicRef::name))
                 .collect(Collectors.toUnmodifiableSet());
         read = topics(sources).map(topic -> topic.resolve(applicationId)).collect(Collectors.toUnmodifiableSet());
-        written = program.subTopologies().stream()
+        written = blueprint.subTopologies().stream()
                 .flatMap(part -> part.nodes().stream())
                 .flatMap(node -> node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed
                         ? Stream.of(fixed.topic().name())

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Which package may use which. Immutable. */
+/** Which package may use which. */
 final class PackageMap {
     private static final String ROOT = "io.streamwright";
     private static final String PUBLIC = ". kstream processor state query errors";
 
     /**
-     * One row for each package: what it may use beside itself. A sub-package belongs to the row of its parent, unless it
-     * has a row. PUBLIC is what programs are written against, {@code .} is the root package.
+     * One row for each package: what it may use beside itself. A sub-package belongs to the row of its parent, unless
+     * it has a row. PUBLIC is the API for user code, {@code .} is the root package.
      */
     private static final String ROWS = """
             .             : PUBLIC topology dsl

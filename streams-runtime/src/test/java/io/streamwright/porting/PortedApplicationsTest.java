@@ -20,11 +20,13 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Kafka Streams applications run here with only their imports changed, and write the same records. */
+@Tag("slow")
 final class PortedApplicationsTest {
     private static final Path HERE = Path.of("src/test/java/io/streamwright/porting");
     private static final int RECORDS = 400;

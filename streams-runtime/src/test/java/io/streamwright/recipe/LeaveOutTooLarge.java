@@ -18,10 +18,10 @@ public final class LeaveOutTooLarge implements ProductionExceptionHandler {
             return Response.fail();
         }
         String place = context.topic() + "-" + context.partition() + "@" + context.offset();
-        ProducerRecord<byte[], byte[]> letter = new ProducerRecord<>(
+        ProducerRecord<byte[], byte[]> deadLetter = new ProducerRecord<>(
                 "too-large", record.key(), exception.toString().getBytes(UTF_8));
-        letter.headers().add("source", place.getBytes(UTF_8));
-        return Response.resume(List.of(letter));
+        deadLetter.headers().add("source", place.getBytes(UTF_8));
+        return Response.resume(List.of(deadLetter));
     }
 }
 // recipe: end

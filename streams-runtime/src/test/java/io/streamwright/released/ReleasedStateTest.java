@@ -34,6 +34,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that this build continues from an embedded log and state directory written by a released build. Each archive
  * holds both after the first half of the input: one from a process that closed, one from a process that was halted.
  */
+@Tag("slow")
 class ReleasedStateTest {
     private static final int STORED_RECORDS = 6_000;
     private static final int ALL_RECORDS = 12_000;

@@ -14,6 +14,7 @@ import java.util.Properties;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * When the response to a commit is lost, every record counts once and other tasks continue, whether or not the commit
  * took effect. {@link ErrorTableWalkTest} covers the other commit errors.
  */
+@Tag("slow")
 class CommitReplyLostTest {
     private static final String STRUCK = "app-0_1";
     private static final String OTHER = "app-0_0";

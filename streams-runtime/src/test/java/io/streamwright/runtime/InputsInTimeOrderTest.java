@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A task takes several inputs in the order of their timestamps, however they are fetched (KIP-695). Case C029: a stream ran ahead of the
+ * A task takes several inputs in the order of their timestamps, however they are fetched (KIP-695). Elsewhere, a stream ran ahead of the
  * table it is joined with, and found no rows.
  */
 @Tag("broker")

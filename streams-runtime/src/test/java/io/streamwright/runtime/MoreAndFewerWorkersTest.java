@@ -48,12 +48,14 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Workers can be added and removed while the application runs; tasks move, and nothing is lost or counted twice. */
+@Tag("slow")
 final class MoreAndFewerWorkersTest {
     private static final String COUNTS = "counts";
     private static final List<String> WORDS =

@@ -38,6 +38,7 @@ import org.apache.kafka.common.errors.TransactionAbortedException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>Each record sets all keys of a store to a mark that no other attempt at a record has, and sends the mark to a
  * topic. So a query must find one mark under all keys, and one that is on the topic in the end.
  */
+@Tag("slow")
 final class QueriesSeeCommitsOnlyTest {
     private static final String STORE = "marks";
     private static final int KEYS = 12;

@@ -186,7 +186,7 @@ final class SharedTasksTest extends SharedGroupFixture {
 
         awaitCaughtUp(steady, busy, coming);
         assertCountedOnce();
-        assertThat(group.generation() - generation).as("rounds").isLessThanOrEqualTo(8);
+        assertThat(group.generation() - generation).as("rebalances").isLessThanOrEqualTo(8);
     }
 
     @Test

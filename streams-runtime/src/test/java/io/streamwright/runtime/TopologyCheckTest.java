@@ -15,12 +15,12 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Test;
 
-/** What a look at a program finds before it runs. */
+/** The checks of a topology before it runs. */
 final class TopologyCheckTest {
     private final StreamsBuilder builder = new StreamsBuilder();
 
     @Test
-    void programThatWritesTheTopicItReads_isWarnedOfTheLoop() {
+    void topologyThatWritesTheTopicItReads_isWarnedOfTheLoop() {
         builder.<String, String>stream("in").toTable().toStream().to("in");
 
         assertThat(TopologyCheck.loops(builder.build().blueprint()))

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cost of an abort depends on the size of the transaction, not of the store. */
+@Tag("slow")
 final class RollbackCostTest {
     private static final String STORE = "store";
     private static final int COMMITTED_KEYS = 1_000_000;

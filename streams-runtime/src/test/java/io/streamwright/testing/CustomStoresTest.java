@@ -127,7 +127,7 @@ final class CustomStoresTest {
 
     @ParameterizedTest
     @EnumSource
-    void runningApplication_answersQueriesOfACustomType(Kind kind) throws InterruptedException {
+    void runningApplication_servesQueriesOfACustomType(Kind kind) throws InterruptedException {
         Properties settings = settings();
         String address = "memory:custom-stores-" + kind;
         settings.put("bootstrap.servers", address);

@@ -344,7 +344,7 @@ final class GlobalStoresTest extends GlobalStoresFixture {
         ProcessingExceptionHandler handler = (context, record, exception) -> {
             seen.add(context.taskId() + " " + context.processorNodeId() + " " + context.topic() + " " + record.key());
             return ProcessingExceptionHandler.Response.resume(
-                    List.of(new ProducerRecord<>("letters", new byte[0], new byte[0])));
+                    List.of(new ProducerRecord<>("dead-letters", new byte[0], new byte[0])));
         };
         Topology topology = kept((store, record) -> {
             if (record.value() == 13) {

@@ -30,7 +30,7 @@ final class RestoredByProcessorsTest extends GlobalStoresFixture {
         return (context, record, exception) -> {
             seen.add("unreadable " + context.topic() + " " + context.offset());
             return DeserializationExceptionHandler.Response.resume(
-                    List.of(new ProducerRecord<>("letters", record.key(), record.value())));
+                    List.of(new ProducerRecord<>("dead-letters", record.key(), record.value())));
         };
     }
 
@@ -76,7 +76,7 @@ final class RestoredByProcessorsTest extends GlobalStoresFixture {
             // then
             assertThat(content(driver, "kept")).isEqualTo(before);
             assertThat(seen).containsExactlyInAnyOrderElementsOf(calls);
-            assertThat(driver.producedTopicNames()).doesNotContain("letters");
+            assertThat(driver.producedTopicNames()).doesNotContain("dead-letters");
         }
     }
 
@@ -130,8 +130,8 @@ final class RestoredByProcessorsTest extends GlobalStoresFixture {
                     .isEqualTo("processed k10");
             assertThat(content(driver, "kept")).hasSize(6).containsAllEntriesOf(before);
             // and the dead letter was written once, no changelog at all
-            assertThat(driver.producedTopicNames()).containsExactly("letters");
-            assertThat(driver.createOutputTopic("letters", new StringDeserializer(), new StringDeserializer())
+            assertThat(driver.producedTopicNames()).containsExactly("dead-letters");
+            assertThat(driver.createOutputTopic("dead-letters", new StringDeserializer(), new StringDeserializer())
                             .readValuesToList())
                     .containsExactly("unreadable text");
         }

@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.BytesDeserializer;
  * <p>Confined to the auditing thread.
  */
 final class ConsoleConsumers implements CommittedRecords, AutoCloseable {
-    private static final String PROGRAM = "org.apache.kafka.tools.consumer.ConsoleConsumer";
+    private static final String MAIN_CLASS = "org.apache.kafka.tools.consumer.ConsoleConsumer";
     /** A topic counts as fully read after this long without a record. */
     private static final String QUIET_MS = "10000";
     /** Written as {@code \x09} where it is part of a key or value. */
@@ -42,7 +42,7 @@ final class ConsoleConsumers implements CommittedRecords, AutoCloseable {
         ConsoleConsumers started = new ConsoleConsumers(directory);
         for (String topic : topics) {
             ProcessBuilder process = KafkaLauncher.process(
-                    PROGRAM,
+                    MAIN_CLASS,
                     List.of(
                             "--bootstrap-server=" + address,
                             "--topic=" + topic,

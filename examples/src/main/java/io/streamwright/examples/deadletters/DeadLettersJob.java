@@ -84,15 +84,15 @@ public final class DeadLettersJob extends Job {
     }
 
     private boolean report(LogClient log) {
-        List<DeadLetter> letters = DeadLetter.readAll(log, QuakeTopology.DEAD_LETTERS);
+        List<DeadLetter> deadLetters = DeadLetter.readAll(log, QuakeTopology.DEAD_LETTERS);
         console.printLine("");
         console.printLine("dead letters:");
-        letters.stream()
+        deadLetters.stream()
                 .limit(MAX_SHOWN)
-                .forEach(letter -> console.printLine(
-                        "  %s  %s%n      %s", letter.source(), letter.reason(), shortened(letter.line())));
-        if (letters.size() > MAX_SHOWN) {
-            console.printLine("  and %,d more", letters.size() - MAX_SHOWN);
+                .forEach(deadLetter -> console.printLine(
+                        "  %s  %s%n      %s", deadLetter.source(), deadLetter.reason(), shortened(deadLetter.line())));
+        if (deadLetters.size() > MAX_SHOWN) {
+            console.printLine("  and %,d more", deadLetters.size() - MAX_SHOWN);
         }
         console.printLine("");
         console.printLine("the strongest earthquakes:");
@@ -102,7 +102,7 @@ public final class DeadLettersJob extends Job {
                 .limit(TOP)
                 .forEach(quake -> console.printLine("  %4.1f  %s", quake.getValue(), quake.getKey()));
         console.printLine("");
-        return isComplete(log, letters);
+        return isComplete(log, deadLetters);
     }
 
     private static String shortened(String line) {
@@ -124,16 +124,17 @@ public final class DeadLettersJob extends Job {
     }
 
     /** Checks that headers, quakes and dead letters add up to the input, with no duplicate dead letters. */
-    private boolean isComplete(LogClient log, List<DeadLetter> letters) {
+    private boolean isComplete(LogClient log, List<DeadLetter> deadLetters) {
         List<String> lines = values(log, QuakeTopology.LINES);
         long headers = lines.stream().filter(Quake::isHeader).count();
         long quakes = values(log, QuakeTopology.QUAKES).size();
         Set<String> sources = new HashSet<>();
-        letters.forEach(letter -> sources.add(letter.source()));
-        boolean complete = lines.size() == headers + quakes + letters.size() && sources.size() == letters.size();
+        deadLetters.forEach(deadLetter -> sources.add(deadLetter.source()));
+        boolean complete =
+                lines.size() == headers + quakes + deadLetters.size() && sources.size() == deadLetters.size();
         console.printLine(
                 "%s %,d lines: %,d processed, %,d dead letters, header lines: %,d",
-                complete ? "ok:" : "FAILED:", lines.size(), quakes, letters.size(), headers);
+                complete ? "ok:" : "FAILED:", lines.size(), quakes, deadLetters.size(), headers);
         return complete;
     }
 

@@ -35,7 +35,7 @@ final class LedgerJobTest {
     }
 
     @Test
-    void secondRun_goesOnWithWhatIsMissing() {
+    void secondRun_continuesWithWhatIsMissing() {
         run("--payments", "1000", "--accounts", "20");
         Outcome outcome = run("--payments", "3000", "--accounts", "20");
         assertThat(outcome.out()).contains("1,000 of 3,000 written before", "payments: 3,020 of 3,020 written");
@@ -100,7 +100,7 @@ final class LedgerJobTest {
                 new ByteArraySerializer())) {
             writer.write(1, new byte[3]);
         }
-        // when it goes on
+        // when it resumes
         Outcome outcome = run("--payments", "200", "--accounts", "20");
         // then it says what is wrong and where
         assertThat(outcome.err())

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The command line of a reset says what it does, and what is wrong with it. */
+/** The output and usage errors of the reset command. */
 final class ResetJobTest {
     private static final String ADDRESS = "memory:reset-job";
 

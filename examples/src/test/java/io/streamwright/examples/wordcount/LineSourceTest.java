@@ -50,7 +50,7 @@ final class LineSourceTest {
     }
 
     @Test
-    void readerThatGoesOn_returnsWhatIsBehindThePosition() throws IOException {
+    void readerThatContinues_returnsWhatIsBehindThePosition() throws IOException {
         Path file = file("one\ntwo\nthree\n");
         FilePosition position;
         try (LineSource source = LineSource.open(file)) {
@@ -64,7 +64,7 @@ final class LineSourceTest {
     }
 
     @Test
-    void fileThatHasGrown_goesOnWithTheNewLines() throws IOException {
+    void fileThatHasGrown_continuesWithTheNewLines() throws IOException {
         FilePosition position = endOf(file("one\n"));
         try (LineSource source = LineSource.open(file("one\ntwo\n"))) {
             source.skipTo(position);

@@ -38,7 +38,7 @@ public record StateDirectory(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
 
     /** Ends the names of directories that are being deleted. */
-    private static final String ASIDE = ".deleted";
+    private static final String DELETED_SUFFIX = ".deleted";
 
     private static final String GLOBAL = "global";
     private static final String IDENTITY_LOCK = "group.instance.lock";
@@ -189,7 +189,8 @@ public record StateDirectory(Path path) {
 
     private static boolean isHalfDeleted(Path entry) {
         String name = name(entry);
-        return name.endsWith(ASIDE) && isStateNamed(entry, name.substring(0, name.length() - ASIDE.length()));
+        return name.endsWith(DELETED_SUFFIX)
+                && isStateNamed(entry, name.substring(0, name.length() - DELETED_SUFFIX.length()));
     }
 
     private static boolean isStateNamed(Path entry, String name) {
@@ -269,26 +270,26 @@ public record StateDirectory(Path path) {
         if (attempt.lock().isEmpty()) {
             return false;
         }
-        Path aside;
+        Path renamed;
         ProcessLock held = attempt.lock().get();
         try {
-            aside = putAside(directory); // includes the lock file, so the next owner starts afresh
+            renamed = markDeleted(directory); // includes the lock file, so the next owner starts afresh
         } finally {
             held.close();
         }
-        deleteAll(aside);
+        deleteAll(renamed);
         return true;
     }
 
     /**
      * Renames a directory before it is deleted, so that a crash leaves no damaged database under a task's name.
      */
-    static Path putAside(Path directory) throws IOException {
-        Path aside = directory.resolveSibling(directory.getFileName() + ASIDE);
-        if (Files.exists(aside)) {
-            deleteAll(aside);
+    static Path markDeleted(Path directory) throws IOException {
+        Path renamed = directory.resolveSibling(directory.getFileName() + DELETED_SUFFIX);
+        if (Files.exists(renamed)) {
+            deleteAll(renamed);
         }
-        return Files.move(directory, aside, StandardCopyOption.ATOMIC_MOVE);
+        return Files.move(directory, renamed, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Finishes deletions that a crash interrupted. */

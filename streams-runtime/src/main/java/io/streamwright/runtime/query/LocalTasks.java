@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 public final class LocalTasks {
     private final Map<TaskId, TaskView> views = new ConcurrentHashMap<>();
     // Volatile: set at startup, and replaced when the input topics change.
-    private volatile @Nullable List<TaskSpec> planned;
+    private volatile @Nullable List<TaskSpec> allTasks;
     // Volatile: replaced by the group's thread.
     private volatile @Nullable MemberAssignment assignment;
     private volatile @Nullable TaskView globals;
 
     /** Sets the tasks of the whole application. */
-    public void planned(List<TaskSpec> tasks) {
-        planned = tasks.stream().sorted(Comparator.comparing(TaskSpec::id)).toList();
+    public void allTasks(List<TaskSpec> tasks) {
+        allTasks = tasks.stream().sorted(Comparator.comparing(TaskSpec::id)).toList();
     }
 
     public void assigned(MemberAssignment current) {
@@ -45,8 +45,8 @@ public final class LocalTasks {
     }
 
     /** Returns all tasks of the application in id order; empty before the first assignment. */
-    Optional<List<TaskSpec>> planned() {
-        return assignment == null ? Optional.empty() : Optional.ofNullable(planned);
+    Optional<List<TaskSpec>> allTasks() {
+        return assignment == null ? Optional.empty() : Optional.ofNullable(allTasks);
     }
 
     /** Returns the local active tasks in id order; empty before the first assignment. */
@@ -54,7 +54,7 @@ public final class LocalTasks {
         MemberAssignment current = assignment;
         return current == null
                 ? Optional.empty()
-                : planned()
+                : allTasks()
                         .map(all -> all.stream()
                                 .filter(task -> current.active().contains(task.id()))
                                 .toList());
@@ -65,7 +65,7 @@ public final class LocalTasks {
         MemberAssignment current = assignment;
         return current == null
                 ? Optional.empty()
-                : planned()
+                : allTasks()
                         .map(all -> all.stream()
                                 .filter(task -> current.standby().contains(task.id()))
                                 .filter(task -> view(task.id()).isPresent())

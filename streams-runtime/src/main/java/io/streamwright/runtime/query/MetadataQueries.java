@@ -89,18 +89,18 @@ public final class MetadataQueries {
 
     private Set<String> storesOf(Set<TaskId> wanted) {
         Set<String> names = new HashSet<>();
-        planned(wanted).forEach(task -> names.addAll(task.subTopology().stores()));
+        allTasks(wanted).forEach(task -> names.addAll(task.subTopology().stores()));
         return names;
     }
 
     private Set<TopicPartition> inputsOf(Set<TaskId> wanted) {
         Set<TopicPartition> inputs = new HashSet<>();
-        planned(wanted).forEach(task -> inputs.addAll(task.inputs().keySet()));
+        allTasks(wanted).forEach(task -> inputs.addAll(task.inputs().keySet()));
         return inputs;
     }
 
-    private List<TaskSpec> planned(Set<TaskId> wanted) {
-        return tasks.planned().orElse(List.of()).stream()
+    private List<TaskSpec> allTasks(Set<TaskId> wanted) {
+        return tasks.allTasks().orElse(List.of()).stream()
                 .filter(task -> wanted.contains(task.id()))
                 .toList();
     }
@@ -140,7 +140,7 @@ public final class MetadataQueries {
         requireRunning();
         stores.example(store);
         Optional<MemberAssignment> assignment = tasks.assignment();
-        if (tasks.planned().isEmpty() || assignment.isEmpty()) {
+        if (tasks.allTasks().isEmpty() || assignment.isEmpty()) {
             return KeyQueryMetadata.NOT_AVAILABLE;
         }
         if (stores.isGlobal(store)) {

@@ -60,7 +60,7 @@ public final class StoreQueries {
                     + example.getClass().getSimpleName() + ", which " + type
                     + " does not accept: use the QueryableStoreTypes method for its kind");
         }
-        if (tasks.planned().isPresent() && !isGlobal(wanted.storeName())) {
+        if (tasks.allTasks().isPresent() && !isGlobal(wanted.storeName())) {
             localTasksOf(wanted.storeName(), wanted.partition(), wanted.staleStoresEnabled());
         }
         return type.create(new LiveStores(this, wanted), wanted.storeName());
@@ -173,7 +173,7 @@ public final class StoreQueries {
      * @throws StreamsRebalancingException if they are not known yet
      */
     List<TaskSpec> tasksOf(String store) {
-        return withStore(store, tasks.planned());
+        return withStore(store, tasks.allTasks());
     }
 
     private List<TaskSpec> withStore(String store, Optional<List<TaskSpec>> all) {

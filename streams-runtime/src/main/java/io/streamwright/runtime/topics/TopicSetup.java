@@ -73,10 +73,10 @@ public final class TopicSetup implements TopicCatalog {
      */
     public IntSupplier outputPartitions(String topic) {
         int count = lookUpOrCreate(topic);
-        Integer planned = internalPartitions.get(topic);
-        if (planned != null) {
+        Integer expected = internalPartitions.get(topic);
+        if (expected != null) {
             // No task reads a partition that was added to a repartition topic.
-            return new AtomicInteger(planned)::get;
+            return new AtomicInteger(expected)::get;
         }
         return update(topic, count)::get;
     }

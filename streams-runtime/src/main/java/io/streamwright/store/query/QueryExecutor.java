@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** Executes interactive queries (IQv2) against a store. */
 public final class QueryExecutor {
     /** The handler for each supported query type. */
-    private static final Map<Class<?>, Answerer> ANSWERERS = Map.ofEntries(
+    private static final Map<Class<?>, QueryRunner> RUNNERS = Map.ofEntries(
             Map.entry(KeyQuery.class, (store, query) -> value(store, (KeyQuery<?, ?>) query)),
             Map.entry(TimestampedKeyQuery.class, (store, query) -> pair(store, (TimestampedKeyQuery<?, ?>) query)),
             Map.entry(RangeQuery.class, (store, query) -> values(store, (RangeQuery<?, ?>) query)),
@@ -72,24 +72,24 @@ public final class QueryExecutor {
      * Executes a query.
      *
      * @param bound the position that the store must have reached
-     * @param standing the store's task and current position
+     * @param status the store's task and current position
      * @throws InvalidStateStoreException if the store has been closed
      */
     @SuppressWarnings("unchecked") // Each handler returns the result type of its query.
     public static <R> QueryResult<R> answer(
-            StateStore store, Query<R> query, PositionBound bound, QueryConfig config, StoreStatus standing) {
-        Position position = standing.position();
+            StateStore store, Query<R> query, PositionBound bound, QueryConfig config, StoreStatus status) {
+        Position position = status.position();
         QueryResult<R> result;
-        if (standing.isUpTo(bound)) {
-            Answerer answerer = ANSWERERS.get(query.getClass());
-            result = answerer == null
+        if (status.isUpTo(bound)) {
+            QueryRunner runner = RUNNERS.get(query.getClass());
+            result = runner == null
                     ? QueryResult.forUnknownQueryType(query, store)
-                    : (QueryResult<R>) tried(answerer, store, query);
+                    : (QueryResult<R>) tried(runner, store, query);
         } else {
-            result = QueryResult.notUpToBound(position, bound, standing.task().partition());
+            result = QueryResult.notUpToBound(position, bound, status.task().partition());
         }
         if (config.isCollectExecutionInfo()) {
-            result.addExecutionInfo("store " + store.name() + " of task " + standing.task() + ", a "
+            result.addExecutionInfo("store " + store.name() + " of task " + status.task() + ", a "
                     + store.getClass().getSimpleName() + ", was asked "
                     + query.getClass().getSimpleName() + " at " + position);
         }
@@ -97,9 +97,9 @@ public final class QueryExecutor {
         return result;
     }
 
-    private static QueryResult<?> tried(Answerer answerer, StateStore store, Query<?> query) {
+    private static QueryResult<?> tried(QueryRunner runner, StateStore store, Query<?> query) {
         try {
-            return answerer.answer(store, query);
+            return runner.answer(store, query);
         } catch (InvalidStateStoreException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -237,7 +237,7 @@ public final class QueryExecutor {
 
     /** Executes one type of query. */
     @FunctionalInterface
-    private interface Answerer {
+    private interface QueryRunner {
         QueryResult<?> answer(StateStore store, Query<?> query);
     }
 }

@@ -33,7 +33,7 @@ public final class TaskView {
     private final Set<StoreView> views = ConcurrentHashMap.newKeySet();
     private final Set<FollowedStore> followed = ConcurrentHashMap.newKeySet();
     // Guarded by the lock, all three.
-    private Standing standing = Standing.OPENING;
+    private Status status = Status.OPENING;
     private Map<TopicPartition, Long> consumed = Map.of();
     private Map<TopicPartition, Long> wanted = Map.of();
 
@@ -41,7 +41,7 @@ public final class TaskView {
         this.task = task;
     }
 
-    private enum Standing {
+    private enum Status {
         /** The stores have not been compared with their changelogs yet. */
         OPENING,
         /** Some stores are restoring. */
@@ -101,7 +101,7 @@ public final class TaskView {
     /** Records a store's restore progress. Until {@link #caughtUp}, only queries that allow stale data succeed. */
     public void restoring(String store, Catchup progress) {
         restoring.put(store, progress);
-        write(() -> become(Standing.BEHIND));
+        write(() -> become(Status.BEHIND));
     }
 
     /** Marks a store as restored. */
@@ -114,12 +114,12 @@ public final class TaskView {
         restoring.clear();
         write(() -> {
             consumed = wanted;
-            become(Standing.CURRENT);
+            become(Status.CURRENT);
         });
     }
 
-    private void become(Standing next) {
-        standing = standing == Standing.CLOSED ? standing : next;
+    private void become(Status next) {
+        status = status == Status.CLOSED ? status : next;
     }
 
     /**
@@ -128,7 +128,7 @@ public final class TaskView {
      * @return the call sites of those iterators, by store
      */
     public Map<String, List<String>> close() {
-        write(() -> standing = Standing.CLOSED);
+        write(() -> status = Status.CLOSED);
         // No view can be added from here on.
         Map<String, List<String>> forgotten = new TreeMap<>();
         for (StoreView view : views) {
@@ -155,7 +155,7 @@ public final class TaskView {
     public boolean isCurrent() {
         lock.readLock().lock();
         try {
-            return standing == Standing.CURRENT;
+            return status == Status.CURRENT;
         } finally {
             lock.readLock().unlock();
         }
@@ -165,7 +165,7 @@ public final class TaskView {
     public boolean isClosed() {
         lock.readLock().lock();
         try {
-            return standing == Standing.CLOSED;
+            return status == Status.CLOSED;
         } finally {
             lock.readLock().unlock();
         }
@@ -249,7 +249,7 @@ public final class TaskView {
     }
 
     private void requireReadable(ViewedStore store, boolean stale) {
-        switch (standing) {
+        switch (status) {
             case CURRENT -> {}
             case OPENING -> {
                 if (!stale) {

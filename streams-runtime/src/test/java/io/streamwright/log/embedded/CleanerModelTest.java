@@ -126,7 +126,7 @@ final class CleanerModelTest extends CleanerFixture {
         storage.afterNextWrite(() -> storage.failNextWrite(
                 random.nextBoolean()
                         ? FaultyLogStorage.Failure.NOTHING_WRITTEN
-                        : FaultyLogStorage.Failure.ANSWER_LOST));
+                        : FaultyLogStorage.Failure.RESPONSE_LOST));
         cleaner.step();
         storage.afterNextWrite(() -> {});
         storage.failNextWrite(null);

@@ -2,8 +2,10 @@ package io.streamwright.log.embedded;
 
 import io.streamwright.log.embedded.execution.LogLimits;
 import io.streamwright.log.embedded.execution.WriteSteps;
+import org.junit.jupiter.api.Tag;
 
 /** The contract in a directory, with each step of a transaction's end in a write of its own, and every read from storage. */
+@Tag("slow")
 final class StepByStepLogContractTest extends DirectoryLogContractTest {
     @Override
     EmbeddedLogSettings settings() {

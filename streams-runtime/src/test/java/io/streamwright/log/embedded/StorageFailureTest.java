@@ -99,7 +99,7 @@ final class StorageFailureTest {
         // given
         writer.begin();
         append("second");
-        storage.failNextWrite(Failure.ANSWER_LOST);
+        storage.failNextWrite(Failure.RESPONSE_LOST);
         // when
         assertThatThrownBy(() -> writer.commit().join()).hasCauseInstanceOf(KafkaStorageException.class);
         // then
@@ -155,7 +155,7 @@ final class StorageFailureTest {
 
     @Test
     void memberWhoseJoinWasLost_isNoMember() {
-        storage.failNextWrite(Failure.ANSWER_LOST);
+        storage.failNextWrite(Failure.RESPONSE_LOST);
         assertThatThrownBy(() -> log.join("app")).isInstanceOf(KafkaStorageException.class);
         assertThat(log.join("app").generation()).isGreaterThan(1);
     }

@@ -123,10 +123,10 @@ final class StateDirectoryTest {
             assertThat(valueInStore(parent)).isEqualTo("value");
             Path state = parent.resolve("deleted-in-part");
 
-            Path aside = StateDirectory.putAside(state.resolve("0_0")); // and the deleting process is killed here
+            Path renamed = StateDirectory.markDeleted(state.resolve("0_0")); // and the deleting process is killed here
 
             assertThat(valueInStore(parent)).isEqualTo("value");
-            assertThat(aside).doesNotExist();
+            assertThat(renamed).doesNotExist();
             assertThat(new StateDirectory(state).tasks()).containsExactly(new TaskId(0, 0));
         }
     }

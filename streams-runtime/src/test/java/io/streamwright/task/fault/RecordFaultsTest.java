@@ -55,9 +55,9 @@ class RecordFaultsTest {
 
     @Test
     void drop_writesDeadLettersIntoTheTransactionAndCounts() {
-        ProducerRecord<byte[], byte[]> letter = new ProducerRecord<>("dlq", 3, 12L, bytes("k"), bytes("v"));
-        letter.headers().add("why", bytes("because"));
-        RecordFaults faults = processing(error -> ProcessingExceptionHandler.Response.resume(List.of(letter)));
+        ProducerRecord<byte[], byte[]> deadLetter = new ProducerRecord<>("dlq", 3, 12L, bytes("k"), bytes("v"));
+        deadLetter.headers().add("why", bytes("because"));
+        RecordFaults faults = processing(error -> ProcessingExceptionHandler.Response.resume(List.of(deadLetter)));
 
         faults.unprocessed(AT, RECORD, new IllegalStateException("boom"));
         faults.unprocessed(AT, RECORD, new IllegalStateException("boom"));
@@ -97,8 +97,8 @@ class RecordFaultsTest {
 
     @Test
     void deadLettersOfFailures_areNumberedUntilACommit() {
-        ProducerRecord<byte[], byte[]> letter = new ProducerRecord<>("dlq", bytes("k"), bytes("v"));
-        RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.fail(List.of(letter)));
+        ProducerRecord<byte[], byte[]> deadLetter = new ProducerRecord<>("dlq", bytes("k"), bytes("v"));
+        RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.fail(List.of(deadLetter)));
 
         List<String> attempts = new ArrayList<>();
         for (int failure = 0; failure < 3; failure++) {
@@ -109,11 +109,11 @@ class RecordFaultsTest {
         attempts.add(attemptOf(failureOf(() -> faults.unprocessed(AT, RECORD, new IllegalStateException()))));
 
         assertThat(attempts).containsExactly("1", "2", "3", "1");
-        assertThat(letter.headers()).as("the handler's own record").isEmpty();
+        assertThat(deadLetter.headers()).as("the handler's own record").isEmpty();
     }
 
     @Test
-    void failureThatAProcessorCaught_staysUntilTheTaskIsTakenBack() {
+    void failureThatAProcessorCaught_staysUntilTheTaskIsRolledBack() {
         RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.fail());
         RecordFault fault = failureOf(() -> faults.unprocessed(AT, RECORD, new IllegalStateException("first")));
 
@@ -223,7 +223,7 @@ class RecordFaultsTest {
 
     @Test
     void deadLetterThatIsRefused_failsTheTaskWithBothErrors() {
-        output.refusals.add(new RecordTooLargeException("letter of 2 MB"));
+        output.refusals.add(new RecordTooLargeException("dead letter of 2 MB"));
         RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.resume(
                 List.of(new ProducerRecord<>("dlq", bytes("k"), bytes("v")))));
 
@@ -231,7 +231,7 @@ class RecordFaultsTest {
 
         assertThat(fault)
                 .hasMessageContaining("dead letter for topic dlq cannot be written")
-                .hasMessageContaining("letter of 2 MB")
+                .hasMessageContaining("dead letter of 2 MB")
                 .hasMessageContaining("boom");
         assertThat(faults.counts().dropped(FaultKind.PROCESSING)).isZero();
         assertThatThrownBy(faults::check).isSameAs(fault);
@@ -314,7 +314,7 @@ class RecordFaultsTest {
     @Test
     void exceptionThatMeansACategory_isTheTransactionsAndNoHandlerIsAsked() {
         RecordFaults faults = processing(error -> ProcessingExceptionHandler.Response.resume());
-        AbortableTransactionException own = new AbortableTransactionException("take it back");
+        AbortableTransactionException own = new AbortableTransactionException("abort it");
 
         assertThatThrownBy(() -> faults.unprocessed(AT, null, new IllegalStateException("wrapped", own)))
                 .isInstanceOfSatisfying(LogCallFailedException.class, raised -> {
@@ -331,7 +331,7 @@ class RecordFaultsTest {
             return handler.apply(error);
         };
         return new RecordFaults(
-                new RecordHandlers(unused(), counting, new FixedAnswer(null), ErrorClassifier.standard()),
+                new RecordHandlers(unused(), counting, new FixedResponse(null), ErrorClassifier.standard()),
                 output,
                 new HeldOutput());
     }
@@ -343,20 +343,20 @@ class RecordFaultsTest {
                         (context, record, error) -> {
                             throw new AssertionError("another handler's business");
                         },
-                        new FixedAnswer(null),
+                        new FixedResponse(null),
                         ErrorClassifier.standard()),
                 output,
                 new HeldOutput());
     }
 
-    private RecordFaults production(ProductionExceptionHandler.Response answer) {
+    private RecordFaults production(ProductionExceptionHandler.Response response) {
         return new RecordFaults(
                 new RecordHandlers(
                         unused(),
                         (context, record, error) -> {
                             throw new AssertionError("another handler's business");
                         },
-                        new FixedAnswer(answer),
+                        new FixedResponse(response),
                         ErrorClassifier.standard()),
                 output,
                 new HeldOutput());
@@ -387,18 +387,18 @@ class RecordFaultsTest {
     }
 
     /** Says the same about everything. */
-    private final class FixedAnswer implements ProductionExceptionHandler {
-        private final ProductionExceptionHandler.Response answer;
+    private final class FixedResponse implements ProductionExceptionHandler {
+        private final ProductionExceptionHandler.Response response;
 
-        FixedAnswer(ProductionExceptionHandler.Response answer) {
-            this.answer = answer;
+        FixedResponse(ProductionExceptionHandler.Response response) {
+            this.response = response;
         }
 
         @Override
         public ProductionExceptionHandler.Response handleError(
                 ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception exception) {
             asked.incrementAndGet();
-            return answer;
+            return response;
         }
 
         @Override
@@ -408,11 +408,11 @@ class RecordFaultsTest {
                 Exception exception,
                 SerializationExceptionOrigin origin) {
             asked.incrementAndGet();
-            return answer;
+            return response;
         }
     }
 
-    /** Keeps what is sent, or refuses it. Owner: the test. */
+    /** Keeps what is sent, or refuses it. */
     private static final class FakeOutput implements Output {
         final List<String> sent = new ArrayList<>();
         final List<KafkaException> refusals = new ArrayList<>();

@@ -43,14 +43,14 @@ public final class ResponseSerializer<V> implements Serializer<SubscriptionRespo
     }
 
     @Override
-    public byte[] serialize(String topic, SubscriptionResponse<V> answer) {
-        throw new UnsupportedOperationException("answers to subscriptions are serialized with headers only");
+    public byte[] serialize(String topic, SubscriptionResponse<V> response) {
+        throw new UnsupportedOperationException("subscription responses are serialized with headers only");
     }
 
     @Override
-    public byte[] serialize(String topic, Headers headers, SubscriptionResponse<V> answer) {
-        byte[] value = value(topic, headers, answer.foreignValue());
-        RowHash hash = answer.rowHash();
+    public byte[] serialize(String topic, Headers headers, SubscriptionResponse<V> response) {
+        byte[] value = value(topic, headers, response.foreignValue());
+        RowHash hash = response.rowHash();
         ByteBuffer buffer = ByteBuffer.allocate(1 + (hash == null ? 0 : RowHash.BYTES) + value.length);
         if (hash == null) {
             buffer.put((byte) (VERSION | SubscriptionSerde.WITHOUT_HASH));
@@ -72,8 +72,8 @@ public final class ResponseSerializer<V> implements Serializer<SubscriptionRespo
         byte[] data = values.serialize(topic, headers, value);
         if (data == null) {
             throw new SerializationException("serializer " + values.getClass().getName()
-                    + " made nothing of a value of " + value.getClass().getName() + " for topic " + topic
-                    + ": a value that is not null needs bytes");
+                    + " returned null for a value of " + value.getClass().getName() + " for topic " + topic
+                    + ": only null may be serialized as null");
         }
         return data;
     }

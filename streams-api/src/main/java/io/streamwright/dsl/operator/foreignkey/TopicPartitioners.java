@@ -27,13 +27,13 @@ public final class TopicPartitioners {
      *
      * @param given the left table's partitioner; null to use the partition that the subscription came from
      */
-    public static <K extends @Nullable Object> StreamPartitioner<K, SubscriptionResponse<?>> ofAnswers(
+    public static <K extends @Nullable Object> StreamPartitioner<K, SubscriptionResponse<?>> ofResponses(
             @Nullable StreamPartitioner<K, Void> given) {
-        return given == null ? (topic, key, answer, count) -> origin(answer) : new ByKey<>(given);
+        return given == null ? (topic, key, response, count) -> origin(response) : new ByKey<>(given);
     }
 
-    private static Optional<Set<Integer>> origin(SubscriptionResponse<?> answer) {
-        return Optional.ofNullable(answer.partition()).map(Set::of);
+    private static Optional<Set<Integer>> origin(SubscriptionResponse<?> response) {
+        return Optional.ofNullable(response.partition()).map(Set::of);
     }
 
     /** Calls the user's partitioner, which must be thread-safe, with the key and a null value. */

@@ -53,7 +53,7 @@ public final class ChangeSerializer<V> implements Serializer<Change<V>>, Default
 
     @Override
     public byte[] serialize(String topic, Change<V> change) {
-        throw new UnsupportedOperationException("updates of groups are serialized with headers only");
+        throw new UnsupportedOperationException("updates of a grouped table are serialized with headers only");
     }
 
     @Override
@@ -79,13 +79,13 @@ public final class ChangeSerializer<V> implements Serializer<Change<V>>, Default
         }
         if (values == null) {
             throw new ConfigException("no value serde for repartition topic " + repartitionTopic
-                    + ": pass one by Grouped, or configure default.value.serde");
+                    + ": pass one with Grouped, or configure default.value.serde");
         }
         byte[] data = values.serialize(topic, headers, value);
         if (data == null) {
             throw new SerializationException("serializer " + values.getClass().getName()
-                    + " made nothing of a value of " + value.getClass().getName() + " for topic " + topic
-                    + ": a value that is not null needs bytes");
+                    + " returned null for a value of " + value.getClass().getName() + " for topic " + topic
+                    + ": only null may be serialized as null");
         }
         return data;
     }

@@ -15,7 +15,7 @@ public final class FaultyLogStorage implements LogStorage {
         /** Nothing of it is stored. */
         NOTHING_WRITTEN,
         /** It is stored, and only the response is lost. */
-        ANSWER_LOST
+        RESPONSE_LOST
     }
 
     private final MemoryLogStorage stored = new MemoryLogStorage("faulty");
@@ -58,7 +58,7 @@ public final class FaultyLogStorage implements LogStorage {
             syncs++;
             syncedWrites = writes.size();
         }
-        if (failure == Failure.ANSWER_LOST) {
+        if (failure == Failure.RESPONSE_LOST) {
             throw new KafkaStorageException("/faulty: no response");
         }
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs the Java that the README shows, so that it stays true. */
 @Timeout(120)
-final class ReadmeProgramTest {
+final class ReadmeApplicationTest {
     private static final Path README = Path.of("../README.md");
     private static final Pattern JAVA_BLOCK =
             Pattern.compile("^```java\\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
