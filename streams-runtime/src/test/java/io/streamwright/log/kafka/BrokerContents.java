@@ -5,7 +5,6 @@ import static io.streamwright.log.kafka.KafkaFailures.await;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -23,9 +22,7 @@ final class BrokerContents {
                 .map(TransactionListing::transactionalId)
                 .toList();
         await(admin.fenceProducers(open).all());
-        List<String> groups = await(admin.listGroups().all()).stream()
-                .map(GroupListing::groupId)
-                .toList();
+        Set<String> groups = VersionedCalls.groupIds(admin);
         await(admin.deleteConsumerGroups(groups).all());
         Set<String> topics = await(admin.listTopics().names());
         await(admin.deleteTopics(topics).all());
