@@ -2,6 +2,7 @@ package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.primitives.Longs;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
@@ -71,9 +72,7 @@ public final class DeploymentCheck {
      */
     public synchronized DeploymentReport verify() {
         Comparison comparison = compatibleComparison();
-        if (topics.areMadeByOthers()) { // the embedded log expires no records
-            stores.values().forEach(store -> checkRetention(store, comparison.report()));
-        }
+        stores.values().forEach(store -> checkRetention(store, comparison.report()));
         mergedInputs.verify(comparison.report());
         needsRecording = comparison.hasChanges();
         return comparison.report();
@@ -201,11 +200,11 @@ public final class DeploymentCheck {
         }
         topics.describe(store.topic())
                 .map(topic -> topic.config().get(TopicConfig.RETENTION_MS_CONFIG))
-                .map(Long::valueOf)
+                .map(value -> Longs.tryParse(value.strip()))
                 .filter(keptMs -> keptMs >= 0 && keptMs < neededMs.getAsLong())
                 .ifPresent(keptMs -> report.warning("topic " + store.topic() + " has retention.ms=" + keptMs
                         + ", but store " + store.spec().name() + " keeps windows for " + neededMs.getAsLong()
-                        + " ms, so a restore would lose some. Raise it with kafka-configs.sh"));
+                        + " ms, so a restore would lose some. Raise it with `topics alter` or kafka-configs.sh"));
     }
 
     private record Comparison(

@@ -34,6 +34,9 @@ final class PartitionRepair {
     /** Transactions with records and without evidence of a commit. */
     private final Set<TransactionKey> uncommitted = new HashSet<>();
 
+    /** Those of them without evidence of an abort either. */
+    private final Set<TransactionKey> undecided = new HashSet<>();
+
     private PartitionUsage usage = PartitionUsage.EMPTY;
     private long endOffset;
     private long firstLostOffset = -1;
@@ -41,6 +44,8 @@ final class PartitionRepair {
     private long lostOffsets;
     private long unwrittenBytes;
     private long records;
+    /** Shows that the latest snapshot is lost, and with it the outcomes whose markers were compacted. */
+    private boolean isCompactedPastSnapshot;
 
     PartitionRepair(
             Salvage salvage,
@@ -59,6 +64,7 @@ final class PartitionRepair {
     /** Copies the partition and returns the number of its records. */
     long copy() {
         snapshot.open().forEach(open -> uncommitted.add(open.transaction()));
+        undecided.addAll(uncommitted);
         snapshot.aborted().forEach(aborted -> uncommitted.add(aborted.transaction()));
         salvage.readBatches(key, this::noteOutcome);
         boolean intact = salvage.readBatches(key, this::copyBatch);
@@ -82,6 +88,10 @@ final class PartitionRepair {
         } else if (!intact) {
             losses.accept(key.topicPartition() + " has lost any records from offset " + endOffset + " on");
         }
+        if (!undecided.isEmpty() && (lostOffsets > 0 || !intact || isCompactedPastSnapshot)) {
+            losses.accept(key.topicPartition() + " has lost the records of " + undecided.size()
+                    + " transactions whose outcome is unknown");
+        }
         return records;
     }
 
@@ -91,12 +101,17 @@ final class PartitionRepair {
 
     /** The snapshot knows the outcomes before its end, even where the markers were compacted or are lost. */
     private void noteOutcome(RecordBatch batch) {
+        isCompactedPastSnapshot |= batch.isCompacted() && batch.nextOffset() > snapshot.endOffset();
         if (batch.isCompacted() || batch.baseOffset() < snapshot.endOffset()) {
             return;
         }
         if (!batch.isControl()) {
             uncommitted.add(transactionOf(batch));
-        } else if (batch.isCommit()) {
+            undecided.add(transactionOf(batch));
+            return;
+        }
+        undecided.remove(transactionOf(batch));
+        if (batch.isCommit()) {
             uncommitted.remove(transactionOf(batch));
         }
     }

@@ -50,13 +50,16 @@ final class RocksFamilies implements AutoCloseable {
     }
 
     private static RocksFamilies open(Path directory, RocksTuning tuning, DBOptions options) throws RocksDBException {
+        List<ColumnFamilyDescriptor> descriptors = descriptors(tuning);
+        // Earlier releases ignore the marker. An unknown family stops them before they misread the write-ahead files.
+        descriptors.add(new ColumnFamilyDescriptor(name("format-2"), tuning.state()));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
-        return new RocksFamilies(RocksDB.open(options, directory.toString(), descriptors(tuning), handles), handles);
+        return new RocksFamilies(RocksDB.open(options, directory.toString(), descriptors, handles), handles);
     }
 
     static RocksFamilies create(Path directory, RocksTuning tuning) throws RocksDBException {
         try (DBOptions options = new DBOptions(tuning.database())) {
-            return open(directory, tuning, options.setCreateIfMissing(true).setCreateMissingColumnFamilies(true));
+            return open(directory, tuning, options.setCreateIfMissing(true));
         }
     }
 
@@ -93,9 +96,9 @@ final class RocksFamilies implements AutoCloseable {
         return batches;
     }
 
-    /** Returns all families but the default one, which describes the database. */
+    /** Returns the families of the batches and the state tables. */
     List<ColumnFamilyHandle> withData() {
-        return handles.subList(1, handles.size());
+        return handles.subList(1, 2 + tables.size());
     }
 
     /** Returns the log id; empty in format 1. */

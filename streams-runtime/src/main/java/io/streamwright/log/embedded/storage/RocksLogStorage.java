@@ -3,12 +3,16 @@ package io.streamwright.log.embedded.storage;
 import io.streamwright.log.embedded.batch.RecordBatch;
 import io.streamwright.rocksdb.RocksDbLibrary;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -30,6 +34,9 @@ public final class RocksLogStorage implements LogStorage {
     private final RocksFailures failures;
     private final DirectoryLock directoryLock;
     private final LogBackup backups;
+    /** Identifies the locked file. Null before the first opening, and on file systems without keys. */
+    private @Nullable Object lockFileKey;
+
     private final RocksTuning tuning = new RocksTuning();
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     /** Guarded by the lock; null while storage is closed or could not be reopened. */
@@ -78,10 +85,12 @@ public final class RocksLogStorage implements LogStorage {
             if (closed) {
                 throw new KafkaStorageException("the log in " + directory + " is closed");
             }
+            requireSameDirectory();
             closeDatabase();
             IntegrityCheck check = new IntegrityCheck(directory, tuning);
             LogMarker marker = lastMarker;
             if (marker == null) {
+                lockFileKey = readLockFileKey();
                 marker = check.identify();
                 backups.deleteCheckpoint();
             } else {
@@ -89,6 +98,28 @@ public final class RocksLogStorage implements LogStorage {
             }
             database = LogDatabase.open(directory, marker, tuning, flush);
         });
+    }
+
+    /** RocksDB would go on writing to unlinked files, and create and delete files by path in another log. */
+    private void requireSameDirectory() throws IOException, RocksDBException {
+        if (lockFileKey == null || lockFileKey.equals(readLockFileKey())) {
+            return;
+        }
+        if (database != null) {
+            database.families().database().disableFileDeletions();
+            database.families().database().cancelAllBackgroundWork(false);
+        }
+        throw new InvalidConfigurationException("directory " + directory
+                + " was deleted, moved or replaced while this process had its log open; restart the process");
+    }
+
+    private @Nullable Object readLockFileKey() throws IOException {
+        try {
+            return Files.readAttributes(directory.resolve("in-use.lock"), BasicFileAttributes.class)
+                    .fileKey();
+        } catch (NoSuchFileException deleted) {
+            return null;
+        }
     }
 
     /** Reclaiming holds the read lock, possibly for minutes. */
@@ -111,7 +142,10 @@ public final class RocksLogStorage implements LogStorage {
 
     @Override
     public void write(StorageWrite write, boolean sync) {
-        withLock(lock.readLock(), "written", () -> database().write(write, sync));
+        withLock(lock.readLock(), "written", () -> {
+            requireSameDirectory();
+            database().write(write, sync);
+        });
     }
 
     @Override
@@ -141,6 +175,7 @@ public final class RocksLogStorage implements LogStorage {
     public boolean maintain(boolean urgentOnly) {
         lock.readLock().lock();
         try {
+            requireSameDirectory();
             boolean reclaimed = database().reclaimer().reclaim(urgentOnly);
             ManifestCopy.update(directory.resolve(LogFiles.DATABASE));
             return reclaimed;
@@ -157,10 +192,10 @@ public final class RocksLogStorage implements LogStorage {
         try {
             backups.copyTo(
                     target,
-                    () -> withLock(
-                            lock.readLock(),
-                            action,
-                            () -> backups.checkpoint(database().families())));
+                    () -> withLock(lock.readLock(), action, () -> {
+                        requireSameDirectory();
+                        backups.checkpoint(database().families());
+                    }));
         } catch (IOException | RocksDBException cause) {
             throw failures.couldNotBe(action, cause);
         }
@@ -202,11 +237,11 @@ public final class RocksLogStorage implements LogStorage {
     private void prepareClose() {
         try {
             if (database != null) {
+                requireSameDirectory();
                 database.prepareClose();
             }
-        } catch (IOException | RocksDBException cause) {
-            LOG.warn(
-                    "the log in {} did not close cleanly; the next start recovers it: {}", directory, cause.toString());
+        } catch (InvalidConfigurationException | IOException | RocksDBException cause) {
+            LOG.warn("the log in {} did not close cleanly: {}", directory, cause.toString());
         }
     }
 

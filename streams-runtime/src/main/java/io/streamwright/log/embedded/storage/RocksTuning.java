@@ -50,6 +50,7 @@ final class RocksTuning implements AutoCloseable {
         RocksDbLibrary.load();
         blockCache = new LRUCache(BLOCK_CACHE_BYTES);
         database = new DBOptions()
+                .setCreateMissingColumnFamilies(true)
                 .setMaxOpenFiles(MAX_OPEN_FILES)
                 .setMaxFileOpeningThreads(1)
                 .setMaxManifestFileSize(MANIFEST_BYTES)

@@ -18,6 +18,8 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -144,6 +146,21 @@ final class DamagedLogTest {
         assertRefused(log, "has format 3");
         MarkerFile.store(log, LogMarker.ofNewId(LogMarker.State.INCOMPLETE));
         assertRefused(log, "has not finished");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void directoryReplacedWhileOpen_failsCommits_andLeavesTheNewLogUnchanged() throws IOException {
+        Path log = copyOf(closed);
+        try (EmbeddedLog open = Ledger.open(log, FlushMode.SYNC)) {
+            Ledger ledger = new Ledger(open.client(), Map.of());
+            Files.move(log, root.resolve("moved"));
+            copyOf(killed);
+
+            assertThatThrownBy(ledger::commit).hasMessageContaining("moved or replaced");
+        }
+
+        assertThat(Directories.checksums(log)).isEqualTo(Directories.checksums(killed));
     }
 
     @Test

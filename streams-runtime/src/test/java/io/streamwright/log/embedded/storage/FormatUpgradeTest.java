@@ -1,6 +1,7 @@
 package io.streamwright.log.embedded.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.Resources;
 import io.streamwright.log.LogTopics;
@@ -13,6 +14,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,12 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** The first start on a directory of format 1, as the released build wrote it. */
 final class FormatUpgradeTest {
@@ -75,6 +83,23 @@ final class FormatUpgradeTest {
 
         assertThat(countRecords(log)).isEqualTo(recordCounts);
         assertThat(MarkerFile.read(log).map(LogMarker::state)).hasValue(LogMarker.State.READY);
+    }
+
+    @Test
+    void upgradedLog_cannotBeOpenedWithTheFamiliesOfFormat1() throws RocksDBException {
+        RocksLogStorage.open(log, FlushMode.SYNC).close();
+
+        try (Options options = new Options();
+                DBOptions database = new DBOptions();
+                ColumnFamilyOptions family = new ColumnFamilyOptions()) {
+            List<ColumnFamilyDescriptor> old =
+                    RocksDB.listColumnFamilies(options, released.resolve("log").toString()).stream()
+                            .map(name -> new ColumnFamilyDescriptor(name, family))
+                            .toList();
+            assertThatThrownBy(() -> RocksDB.open(database, log.resolve("log").toString(), old, new ArrayList<>())
+                            .close())
+                    .hasMessageContaining("format-2");
+        }
     }
 
     @Test
