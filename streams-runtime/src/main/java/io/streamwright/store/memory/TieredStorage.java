@@ -14,8 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
  * Puts a memory tier in front of the storage of one task: commits go to memory, and reach the disk later in batches.
@@ -34,7 +32,7 @@ public final class TieredStorage implements CommittedStorage {
     private final FlushLimits limits;
     private final Clock clock;
     private final WriteBehind writeBehind;
-    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final StorageLock lock = new StorageLock();
     private final Map<String, TieredStore> stores = new LinkedHashMap<>();
 
     private long unflushedBytes;
@@ -81,7 +79,7 @@ public final class TieredStorage implements CommittedStorage {
         TieredStore store = new TieredStore(resident, disk.store(name), writeBehind, memory, lock);
         stores.put(name, store);
         memory.join(store, memoryMaxBytes);
-        exclusively(() -> {
+        lock.exclusively(() -> {
             writeBehind.add(resident);
             store.loadMore();
         });
@@ -104,7 +102,7 @@ public final class TieredStorage implements CommittedStorage {
         List<TieredStore> changed =
                 updates.stream().map(update -> named(update.store())).toList();
         List<CommitChanges> changes = updates.stream().map(CommitChanges::of).toList();
-        exclusively(() -> {
+        lock.exclusively(() -> {
             updates.forEach(update -> named(update.store()).prepareChange(update.dropped()));
             writeBehind.applyWhole(() -> changes.forEach(this::apply));
             if (!changed.stream().allMatch(TieredStore::writesBehind)) {
@@ -132,7 +130,7 @@ public final class TieredStorage implements CommittedStorage {
 
     @Override
     public void flush() {
-        exclusively(writeBehind::startFlush);
+        lock.exclusively(writeBehind::startFlush);
         unflushedBytes = 0;
         unflushedRecords = 0;
         hasUnloggedChanges = false;
@@ -142,7 +140,7 @@ public final class TieredStorage implements CommittedStorage {
     @Override
     public void reset(String name) {
         TieredStore store = named(name);
-        exclusively(() -> {
+        lock.exclusively(() -> {
             store.prepareChange(Optional.empty());
             writeBehind.writeNow();
             disk.reset(name);
@@ -153,22 +151,13 @@ public final class TieredStorage implements CommittedStorage {
 
     @Override
     public void close() {
-        exclusively(() -> LastSteps.take(List.of(writeBehind::close, this::freeMemory, disk::close)));
+        lock.exclusively(() -> LastSteps.take(List.of(writeBehind::close, this::freeMemory, disk::close)));
     }
 
     private void freeMemory() {
         for (TieredStore store : stores.values()) {
             store.clear(store.position());
             memory.leave(store);
-        }
-    }
-
-    private void exclusively(Runnable action) {
-        lock.writeLock().lock();
-        try {
-            action.run();
-        } finally {
-            lock.writeLock().unlock();
         }
     }
 }

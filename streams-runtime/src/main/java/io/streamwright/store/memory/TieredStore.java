@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +42,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     private final CommittedStore disk;
     private final WriteBehind writeBehind;
     private final StateMemory memory;
-    private final Lock shared;
-    private final Lock exclusive;
+    private final StorageLock lock;
     /** The open iterators and snapshots that depend on the entries in memory. */
     private final List<MemoryReader> readers = new ArrayList<>();
 
@@ -65,18 +62,17 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             CommittedStore disk,
             WriteBehind writeBehind,
             StateMemory memory,
-            ReadWriteLock lock) {
+            StorageLock lock) {
         this.resident = resident;
         this.disk = disk;
         this.writeBehind = writeBehind;
         this.memory = memory;
-        this.shared = lock.readLock();
-        this.exclusive = lock.writeLock();
+        this.lock = lock;
     }
 
     @Override
     public byte @Nullable [] get(Bytes key) {
-        shared.lock();
+        lock.shared().lock();
         try {
             EntryTable table = resident.table();
             int address = table.find(key.get());
@@ -88,7 +84,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                 return null;
             }
         } finally {
-            shared.unlock();
+            lock.shared().unlock();
         }
         return getMissing(key);
     }
@@ -101,7 +97,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             readVersion = version;
             value = read(key);
         } finally {
-            shared.unlock();
+            lock.shared().unlock();
         }
         cache(readVersion, List.of(key), Collections.<byte @Nullable []>singletonList(value));
         return value;
@@ -109,12 +105,12 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     /** Takes the read lock at a moment when the disk is right about all keys that are not in memory. */
     private void lockForDiskRead() {
-        shared.lock();
+        lock.shared().lock();
         if (hasUnwrittenDrop) {
-            shared.unlock();
-            exclusively(() -> {
+            lock.shared().unlock();
+            lock.exclusively(() -> {
                 syncDisk();
-                shared.lock();
+                lock.shared().lock();
             });
         }
     }
@@ -129,11 +125,11 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     @Override
     public boolean benefitsFromPrefetch() {
-        shared.lock();
+        lock.shared().lock();
         try {
             return writesBehind() && (!resident.isCompleteFrom(null) || accountedBytes > CPU_CACHE_BYTES);
         } finally {
-            shared.unlock();
+            lock.shared().unlock();
         }
     }
 
@@ -161,13 +157,13 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             readVersion = version;
             values = disk.getAll(missing);
         } finally {
-            shared.unlock();
+            lock.shared().unlock();
         }
         cache(readVersion, missing, values);
     }
 
     private void cache(long readVersion, List<Bytes> keys, List<byte @Nullable []> values) {
-        exclusively(() -> {
+        lock.exclusively(() -> {
             if (version == readVersion && evictionFailure == null) {
                 for (int index = 0; index < keys.size(); index++) {
                     resident.table().putClean(keys.get(index).get(), values.get(index));
@@ -201,7 +197,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     @Override
     public long approximateEntries() {
-        exclusive.lock();
+        lock.exclusive().lock();
         try {
             if (resident.isCompleteFrom(null)) {
                 return resident.table().values();
@@ -209,7 +205,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             syncDisk();
             return disk.approximateEntries();
         } finally {
-            exclusive.unlock();
+            lock.exclusive().unlock();
         }
     }
 
@@ -226,11 +222,11 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     @Override
     public CommittedSnapshot snapshot() {
         if (!writesBehind()) {
-            exclusively(this::syncDisk);
+            lock.exclusively(this::syncDisk);
             return disk.snapshot();
         }
         Snapshot snapshot = new Snapshot();
-        exclusively(() -> readers.add(snapshot));
+        lock.exclusively(() -> readers.add(snapshot));
         return snapshot;
     }
 
@@ -284,7 +280,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     @Override
     public void evict() {
-        exclusive.lock();
+        lock.exclusive().lock();
         try {
             // A store that was closed meanwhile is empty, and its disk must not be touched.
             if (accountedBytes > 0) {
@@ -296,7 +292,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         } catch (RuntimeException e) {
             evictionFailure = e;
         } finally {
-            exclusive.unlock();
+            lock.exclusive().unlock();
         }
     }
 
@@ -315,15 +311,6 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         if (bytes != accountedBytes) {
             memory.add(bytes - accountedBytes);
             accountedBytes = bytes;
-        }
-    }
-
-    private void exclusively(Runnable action) {
-        exclusive.lock();
-        try {
-            action.run();
-        } finally {
-            exclusive.unlock();
         }
     }
 
@@ -353,7 +340,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             batch.clear();
             batchBytes = 0;
             next = 0;
-            exclusive.lock();
+            lock.exclusive().lock();
             try {
                 if (onDisk != null) {
                     return;
@@ -373,7 +360,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                     readers.add(this);
                 }
             } finally {
-                exclusive.unlock();
+                lock.exclusive().unlock();
             }
         }
 
@@ -424,7 +411,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         public void close() {
             next = batch.size();
             if (rest != null) {
-                exclusively(() -> readers.remove(this));
+                lock.exclusively(() -> readers.remove(this));
                 rest = null;
                 if (onDisk != null) {
                     onDisk.close();
@@ -449,17 +436,17 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             try {
                 return onDisk == null ? read(key) : onDisk.get(key);
             } finally {
-                shared.unlock();
+                lock.shared().unlock();
             }
         }
 
         @Override
         public BytesIterator iterate(KeyRange range, boolean forward) {
-            exclusive.lock();
+            lock.exclusive().lock();
             try {
                 return onDisk == null ? new Scan(range, forward) : onDisk.iterate(range, forward);
             } finally {
-                exclusive.unlock();
+                lock.exclusive().unlock();
             }
         }
 
@@ -470,7 +457,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
         @Override
         public void close() {
-            exclusively(() -> readers.remove(this));
+            lock.exclusively(() -> readers.remove(this));
             if (onDisk != null) {
                 onDisk.close();
             }
