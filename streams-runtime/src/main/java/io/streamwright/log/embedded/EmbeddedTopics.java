@@ -159,11 +159,11 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     @Override
     public Map<TopicPartition, OffsetAndMetadata> committedOffsets(
             String groupId, Collection<TopicPartition> partitions) {
-        Set<TopicPartition> asked = Set.copyOf(partitions);
+        Set<TopicPartition> requested = Set.copyOf(partitions);
         return log.call(
                 "offsets of group " + groupId,
                 EmbeddedLog.REPLY_TIMEOUT,
-                reply -> new FetchOffsets(groupId, asked, reply));
+                reply -> new FetchOffsets(groupId, requested, reply));
     }
 
     @Override

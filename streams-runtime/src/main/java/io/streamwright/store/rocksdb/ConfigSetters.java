@@ -99,14 +99,14 @@ final class ConfigSetters implements AutoCloseable {
     private static void warn(String store, RocksDBConfigSetter setter, List<String> refused, List<String> ofDatabase) {
         if (!refused.isEmpty()) {
             LOG.warn(
-                    "store={} setter={} leftAside={} as the store's content or the order of its keys would change; leave them out",
+                    "store={} setter={} ignored={} as the store's content or the order of its keys would change; leave them out",
                     store,
                     setter.getClass().getName(),
                     refused);
         }
         if (!ofDatabase.isEmpty()) {
             LOG.warn(
-                    "store={} setter={} leftAside={} as they are settings of the database that all stores of a task share; leave "
+                    "store={} setter={} ignored={} as they are settings of the database that all stores of a task share; leave "
                             + "them out",
                     store,
                     setter.getClass().getName(),

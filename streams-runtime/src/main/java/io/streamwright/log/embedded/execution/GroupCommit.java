@@ -162,8 +162,8 @@ final class GroupCommit {
     }
 
     private void sendReplies() {
-        boolean somebodyWaits = replies.stream().anyMatch(pending -> pending.reply != null);
-        if (somebodyWaits) {
+        boolean hasResponses = replies.stream().anyMatch(pending -> pending.reply != null);
+        if (hasResponses) {
             faults.reached(FaultPoint.BEFORE_REPLY);
         }
         for (PendingReply next = replies.poll(); next != null; next = replies.poll()) {
@@ -171,7 +171,7 @@ final class GroupCommit {
                 next.reply.run();
             }
         }
-        if (somebodyWaits) {
+        if (hasResponses) {
             faults.reached(FaultPoint.AFTER_REPLY);
         }
     }

@@ -19,7 +19,7 @@ final class Housekeeping {
     private static final Logger LOGGER = LoggerFactory.getLogger(Housekeeping.class);
 
     private final long producerExpiryMs;
-    private long lastLookMs = Long.MIN_VALUE;
+    private long lastCheckMs = Long.MIN_VALUE;
     private long nextTimeoutCheckMs;
     private long nextExpiryCheckMs;
 
@@ -28,12 +28,12 @@ final class Housekeeping {
     }
 
     boolean isDue(long nowMs) {
-        if (nowMs < lastLookMs) {
+        if (nowMs < lastCheckMs) {
             // The clock moved back: reschedule the checks relative to the new time.
             nextTimeoutCheckMs = Math.min(nextTimeoutCheckMs, nowMs + TIMEOUT_CHECK_MS);
             nextExpiryCheckMs = Math.min(nextExpiryCheckMs, nowMs + EXPIRY_CHECK_MS);
         }
-        lastLookMs = nowMs;
+        lastCheckMs = nowMs;
         return nowMs >= nextTimeoutCheckMs;
     }
 
@@ -58,7 +58,7 @@ final class Housekeeping {
     private void expire(ProtocolExecutor log) {
         List<String> expired = log.coordinate(log.state().coordinator().decideExpireIds(log.nowMs()));
         if (!expired.isEmpty()) {
-            LOGGER.info("forgot transactional ids that were not used for long: {}", expired);
+            LOGGER.info("expired idle transactional ids: {}", expired);
         }
         log.state()
                 .partitions()

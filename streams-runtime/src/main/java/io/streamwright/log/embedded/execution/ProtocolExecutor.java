@@ -123,13 +123,13 @@ public final class ProtocolExecutor {
     }
 
     private void deliver(WriteMarkers markers) {
-        int untold = markers.participants().size();
+        int remaining = markers.participants().size();
         for (Participant participant : markers.participants()) {
-            tell(participant, markers.marker());
+            applyMarker(participant, markers.marker());
             faults.reached(FaultPoint.MARKER_DECIDED);
             writeStep();
-            untold--;
-            if (untold > 0) {
+            remaining--;
+            if (remaining > 0) {
                 faults.reached(FaultPoint.BETWEEN_MARKERS);
             }
         }
@@ -142,7 +142,7 @@ public final class ProtocolExecutor {
         faults.reached(FaultPoint.AFTER_COMPLETE);
     }
 
-    private void tell(Participant participant, EndMarker marker) {
+    private void applyMarker(Participant participant, EndMarker marker) {
         MarkerOutcome outcome = participant.match(new Participant.Cases<MarkerOutcome>() {
             @Override
             public MarkerOutcome partition(PartitionId id) {
@@ -158,7 +158,7 @@ public final class ProtocolExecutor {
         });
         if (!outcome.isAcknowledgement()) {
             throw new IllegalStateException(
-                    participant + " refused " + marker + " of the only coordinator there is: " + outcome);
+                    participant + " refused " + marker + " of the current coordinator: " + outcome);
         }
     }
 
@@ -166,7 +166,7 @@ public final class ProtocolExecutor {
         AcknowledgeOutcome outcome =
                 coordinate(state.coordinator().decideAcknowledged(marker.transaction(), participants, nowMs));
         if (outcome == AcknowledgeOutcome.STEP_DOWN) {
-            throw new IllegalStateException("the only coordinator there is was told of another: " + marker);
+            throw new IllegalStateException("a participant reported a second coordinator: " + marker);
         }
         if (outcome == AcknowledgeOutcome.COMPLETED) {
             faults.reached(FaultPoint.COMPLETE_DECIDED);

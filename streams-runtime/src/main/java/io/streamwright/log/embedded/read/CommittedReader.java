@@ -135,10 +135,10 @@ public final class CommittedReader implements LogReader {
         List<FetchedRecords> fetched = new ArrayList<>();
         FetchBudget budget = new FetchBudget(options.maxPollRecords(), options.maxPollBytes());
         int size = turn.size();
-        int asked = 0;
-        while (asked < size && !budget.isSpent()) {
+        int visited = 0;
+        while (visited < size && !budget.isSpent()) {
             try {
-                turn.get((firstTurn + asked) % size).fetch(storage, budget, fetched);
+                turn.get((firstTurn + visited) % size).fetch(storage, budget, fetched);
             } catch (KafkaException failure) {
                 // Positions have advanced, so return these records. The next poll starts at the failing partition.
                 if (fetched.isEmpty()) {
@@ -146,9 +146,9 @@ public final class CommittedReader implements LogReader {
                 }
                 break;
             }
-            asked++;
+            visited++;
         }
-        firstTurn = size == 0 ? 0 : (firstTurn + asked) % size;
+        firstTurn = size == 0 ? 0 : (firstTurn + visited) % size;
         return fetched;
     }
 

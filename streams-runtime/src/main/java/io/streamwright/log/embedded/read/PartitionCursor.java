@@ -16,13 +16,13 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** A reader's position in one partition. Confined to the reader, except for {@link #wake} and {@link #isBefore}. */
 final class PartitionCursor {
-    private static final long NOWHERE = -1;
+    private static final long NO_POSITION = -1;
 
     private final TopicPartition partition;
     private final PartitionView view;
     private final ReaderSignal signal;
     // Volatile: the cleaner keeps the tombstones from this position on.
-    private volatile long position = NOWHERE;
+    private volatile long position = NO_POSITION;
     private boolean paused;
 
     PartitionCursor(TopicPartition partition, PartitionView view, ReaderSignal signal) {
@@ -48,7 +48,7 @@ final class PartitionCursor {
     }
 
     long position() {
-        if (position == NOWHERE) {
+        if (position == NO_POSITION) {
             throw new IllegalStateException(
                     "partition " + partition + " was assigned but not given a position: seek first");
         }
@@ -60,7 +60,7 @@ final class PartitionCursor {
     }
 
     OptionalLong lag() {
-        return position == NOWHERE
+        return position == NO_POSITION
                 ? OptionalLong.empty()
                 : OptionalLong.of(Math.max(0, view.visible().stableOffset() - position));
     }
@@ -87,7 +87,7 @@ final class PartitionCursor {
         }
         List<LogRecord> records = new ArrayList<>();
         try {
-            readKept(visible, budget, records);
+            readCached(visible, budget, records);
             if (position == start) {
                 readStored(storage, visible, budget, records);
             }
@@ -102,9 +102,9 @@ final class PartitionCursor {
         }
     }
 
-    private void readKept(PartitionVisibility visible, FetchBudget budget, List<LogRecord> records) {
+    private void readCached(PartitionVisibility visible, FetchBudget budget, List<LogRecord> records) {
         while (position < visible.stableOffset() && !budget.isSpent()) {
-            RecordBatch batch = view.kept(position);
+            RecordBatch batch = view.cached(position);
             if (batch == null) {
                 return;
             }
@@ -123,12 +123,12 @@ final class PartitionCursor {
             return position < visible.stableOffset() && !budget.isSpent();
         });
         if (position == start) {
-            throw nothingHeld();
+            throw missingBatch();
         }
     }
 
     /** Storage may lack a visible offset only if the log's start has passed it since. */
-    private KafkaException nothingHeld() {
+    private KafkaException missingBatch() {
         if (view.isDeleted()) {
             return deleted();
         }

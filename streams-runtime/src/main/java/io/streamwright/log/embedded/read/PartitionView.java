@@ -65,7 +65,7 @@ public final class PartitionView {
     }
 
     /** Caches a batch for readers near the log end. */
-    void keep(RecordBatch batch) {
+    void cache(RecordBatch batch) {
         tail.put(batch.baseOffset(), batch);
     }
 
@@ -75,7 +75,7 @@ public final class PartitionView {
 
     /** Returns the cached batch that contains an offset, or null. */
     @Nullable
-    RecordBatch kept(long offset) {
+    RecordBatch cached(long offset) {
         Map.Entry<Long, RecordBatch> floor = tail.floorEntry(offset);
         return floor != null && floor.getValue().nextOffset() > offset ? floor.getValue() : null;
     }

@@ -14,7 +14,7 @@ public final class TailCache {
     static final int BYTES_PER_BATCH = 200;
 
     private final long maxBytes;
-    private final Queue<Kept> oldestFirst = new ArrayDeque<>();
+    private final Queue<Cached> oldestFirst = new ArrayDeque<>();
     private long bytes;
 
     /** Creates a cache of at most {@code maxBytes}; zero disables caching. */
@@ -27,11 +27,11 @@ public final class TailCache {
         if (cost(batch) > maxBytes) {
             return;
         }
-        view.keep(batch);
-        oldestFirst.add(new Kept(view, batch));
+        view.cache(batch);
+        oldestFirst.add(new Cached(view, batch));
         bytes += cost(batch);
         while (bytes > maxBytes) {
-            Kept oldest = oldestFirst.remove();
+            Cached oldest = oldestFirst.remove();
             oldest.view.drop(oldest.batch);
             bytes -= cost(oldest.batch);
         }
@@ -41,5 +41,5 @@ public final class TailCache {
         return (long) batch.sizeBytes() + BYTES_PER_BATCH;
     }
 
-    private record Kept(PartitionView view, RecordBatch batch) {}
+    private record Cached(PartitionView view, RecordBatch batch) {}
 }

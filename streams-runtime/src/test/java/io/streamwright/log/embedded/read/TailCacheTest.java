@@ -30,14 +30,14 @@ final class TailCacheTest {
             cache.add(view, batchAt(offset));
         }
         // then exactly the counted size is released
-        assertThat(view.kept(97)).isNull();
-        assertThat(view.kept(98)).isNotNull();
-        assertThat(view.kept(99)).isNotNull();
+        assertThat(view.cached(97)).isNull();
+        assertThat(view.cached(98)).isNotNull();
+        assertThat(view.cached(99)).isNotNull();
     }
 
     @Test
     void cacheWithoutRoom_keepsNothing() {
         new TailCache(0).add(view, batchAt(0));
-        assertThat(view.kept(0)).isNull();
+        assertThat(view.cached(0)).isNull();
     }
 }
