@@ -102,15 +102,20 @@ public final class RocksLogStorage implements LogStorage {
 
     /** RocksDB would go on writing to unlinked files, and create and delete files by path in another log. */
     private void requireSameDirectory() throws IOException, RocksDBException {
-        if (lockFileKey == null || lockFileKey.equals(readLockFileKey())) {
+        if (isSameDirectory()) {
             return;
         }
-        if (database != null) {
-            database.families().database().disableFileDeletions();
-            database.families().database().cancelAllBackgroundWork(false);
+        LogDatabase open = database;
+        if (open != null) {
+            open.families().database().disableFileDeletions();
+            open.families().database().cancelAllBackgroundWork(false);
         }
         throw new InvalidConfigurationException("directory " + directory
                 + " was deleted, moved or replaced while this process had its log open; restart the process");
+    }
+
+    private boolean isSameDirectory() throws IOException {
+        return lockFileKey == null || lockFileKey.equals(readLockFileKey());
     }
 
     private @Nullable Object readLockFileKey() throws IOException {
@@ -136,7 +141,10 @@ public final class RocksLogStorage implements LogStorage {
         database = null;
         if (closing != null) {
             lastMarker = closing.marker();
-            closing.close();
+            // Closing would rewrite the manifest of a log that has taken this one's place, so the database is leaked.
+            if (isSameDirectory() || Files.notExists(directory.resolve(LogFiles.DATABASE))) {
+                closing.close();
+            }
         }
     }
 
