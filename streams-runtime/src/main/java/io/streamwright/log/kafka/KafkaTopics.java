@@ -325,7 +325,7 @@ record KafkaTopics(
         if (partitions.isEmpty()) {
             return Map.of();
         }
-        Map<TopicPartition, OffsetAndMetadata> result = told(groupId, partitions);
+        Map<TopicPartition, OffsetAndMetadata> result = fetchStableOffsets(groupId, partitions);
         // A partition without an offset maps to null; one for which the broker returned an error is absent.
         Set<TopicPartition> unstable = new HashSet<>(partitions);
         unstable.removeAll(result.keySet());
@@ -343,7 +343,8 @@ record KafkaTopics(
         return committed;
     }
 
-    private Map<TopicPartition, OffsetAndMetadata> told(String groupId, Collection<TopicPartition> partitions) {
+    private Map<TopicPartition, OffsetAndMetadata> fetchStableOffsets(
+            String groupId, Collection<TopicPartition> partitions) {
         try {
             return await(admin.listConsumerGroupOffsets(
                             Map.of(groupId, new ListConsumerGroupOffsetsSpec().topicPartitions(Set.copyOf(partitions))),

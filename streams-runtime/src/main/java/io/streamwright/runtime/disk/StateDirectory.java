@@ -65,7 +65,7 @@ public record StateDirectory(Path path) {
         } catch (IOException e) {
             throw new StreamsException(
                     "cannot use state directory " + path + " (" + e
-                            + "): it must be a directory that this user may make and write to, see state.dir",
+                            + "): it must be a directory that this user can create and write to, see state.dir",
                     e);
         }
         setPermissions(groupMayWrite ? "rwxrwx---" : "rwxr-x---");
@@ -83,7 +83,7 @@ public record StateDirectory(Path path) {
                 permissions.setPermissions(PosixFilePermissions.fromString(wanted));
             }
         } catch (IOException e) {
-            LOG.warn("the rights on {} stay as they are, only its owner may change them: {}", path, e.toString());
+            LOG.warn("cannot change the permissions of {}: {}", path, e.toString());
         }
     }
 
@@ -222,10 +222,10 @@ public record StateDirectory(Path path) {
             try {
                 long idleMs = nowMs - lastWriteMs(path.resolve(task.toString()));
                 if (idleMs > age.toMillis() && delete(task)) {
-                    LOG.info("state of task {} in {} is deleted, nothing has touched it for {} ms", task, path, idleMs);
+                    LOG.info("state of task {} in {} was deleted after being unused for {} ms", task, path, idleMs);
                 }
             } catch (IOException | UncheckedIOException e) {
-                throw new StreamsException("cannot tell how old the state of task " + task + " in " + path + " is", e);
+                throw new StreamsException("cannot read the age of the state of task " + task + " in " + path, e);
             }
         }
     }
