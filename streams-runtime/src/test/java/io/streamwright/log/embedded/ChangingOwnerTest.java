@@ -99,7 +99,7 @@ final class ChangingOwnerTest {
             Files.createFile(socket);
             Files.createFile(directory.resolve("in-use.lock"));
 
-            assertThatThrownBy(writer::commit).hasMessageContaining("deleted or replaced");
+            assertThatThrownBy(writer::commit).hasMessageContainingAll("deleted", "replaced");
             assertThatThrownBy(() -> reader.poll(Duration.ZERO)).hasMessageContaining("deleted or replaced");
         }
         assertThat(socket).exists();

@@ -59,9 +59,13 @@ final class Ownership implements AutoCloseable {
         return transactions;
     }
 
-    /** A user who has stopped the application may delete its directory, unaware that a client has taken over. */
-    void checkDirectory() {
-        if (!DirectoryLock.fileKey(socket.logDirectory()).equals(lockKey)) {
+    private boolean isInPlace() {
+        return DirectoryLock.fileKey(socket.logDirectory()).equals(lockKey);
+    }
+
+    /** Storage refuses writes to a replaced directory, but a reader would wait for records forever. */
+    private void checkDirectory() {
+        if (!isInPlace()) {
             throw new InvalidConfigurationException("the log in " + socket.logDirectory()
                     + " was deleted or replaced while in use; restart this client");
         }
@@ -80,14 +84,9 @@ final class Ownership implements AutoCloseable {
             LOG.warn("closing the log in {} while a request is still running", socket.logDirectory());
         }
         server.ifPresent(SocketServer::close);
-        if (DirectoryLock.fileKey(socket.logDirectory())
-                .filter(key -> !lockKey.equals(Optional.of(key)))
-                .isPresent()) {
-            // Closing creates and deletes files by path, and would damage the new log.
-            LOG.warn("abandoning the log in {}, because another has replaced it", socket.logDirectory());
-            return;
+        if (isInPlace()) {
+            server.ifPresent(SocketServer::deleteSocket);
         }
-        server.ifPresent(SocketServer::deleteSocket);
         log.close();
     }
 

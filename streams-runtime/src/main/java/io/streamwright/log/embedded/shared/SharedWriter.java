@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedWriter implements TransactionalWriter {
     private final SpoolingWriter spooling;
-    private final Optional<Ownership> ownership;
+    private final Optional<Gate> transactions;
     private final Consumer<TransactionalWriter> onClose;
 
     // Atomic: the log's thread clears it when the transaction ends.
@@ -37,7 +36,7 @@ final class SharedWriter implements TransactionalWriter {
             SpoolingWriter spooling,
             Consumer<TransactionalWriter> onClose) {
         this.spooling = spooling;
-        this.ownership = ownership;
+        this.transactions = ownership.map(Ownership::transactions);
         this.onClose = onClose;
         this.delegate = ownership
                 .map(owned -> owned.log().writer(spooling.transactionalId(), producer))
@@ -55,7 +54,7 @@ final class SharedWriter implements TransactionalWriter {
         if (delegate == spooling) {
             return;
         }
-        if (ownership.orElseThrow().transactions().enter()) {
+        if (transactions.orElseThrow().enter()) {
             inGate.set(true);
         } else {
             delegate.close();
@@ -81,13 +80,6 @@ final class SharedWriter implements TransactionalWriter {
 
     @Override
     public CompletableFuture<CommitResult> commit() {
-        if (delegate != spooling) {
-            try {
-                ownership.orElseThrow().checkDirectory();
-            } catch (InvalidConfigurationException replaced) {
-                return CompletableFuture.failedFuture(replaced);
-            }
-        }
         return leavingGate(delegate.commit());
     }
 
@@ -112,7 +104,7 @@ final class SharedWriter implements TransactionalWriter {
 
     private void leaveGate() {
         if (inGate.getAndSet(false)) {
-            ownership.orElseThrow().transactions().leave();
+            transactions.orElseThrow().leave();
         }
     }
 
