@@ -67,7 +67,7 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
         requireNonNull(aggregator, "aggregator cannot be null");
         if (!(groupedStream instanceof PlannedGroupedStream<K, V> planned) || planned.recorder() != recorder) {
             throw new IllegalArgumentException("only grouped streams of the same StreamsBuilder can be aggregated"
-                    + " together, not " + groupedStream + ": it would be in another program");
+                    + " together, not " + groupedStream + ": it belongs to another topology");
         }
         streams.put(planned, (Aggregator<? super K, Object, VOut>) aggregator);
         return this;

@@ -38,7 +38,7 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
         boolean isTooLong =
                 requireNonNull(window, "window cannot be null").compareTo(Duration.ofMillis(LONGEST_MS)) > 0;
         if (isTooLong || window.toMillis() < 1) {
-            throw new IllegalArgumentException("duplicates are to be up to " + window
+            throw new IllegalArgumentException("distinct() cannot compare records " + window
                     + " apart: give at least one millisecond, and no more than " + Duration.ofMillis(LONGEST_MS));
         }
         return new PlannedDistinct<>(stream, window.toMillis());

@@ -20,6 +20,6 @@ record PlannedGlobalTable<K extends @Nullable Object, V extends @Nullable Object
             return planned.queryableStoreName;
         }
         throw new IllegalArgumentException("only a global table of the same StreamsBuilder can be joined, not " + table
-                + ": it would be in another program");
+                + ": it belongs to another topology");
     }
 }

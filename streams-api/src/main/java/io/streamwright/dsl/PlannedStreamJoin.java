@@ -29,18 +29,18 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
     private final PlanRecorder recorder;
     private final PlannedStream<K, V1> left;
     private final PlannedStream<K, V2> right;
-    private final JoinBounds reach;
+    private final JoinBounds bounds;
     private final StreamJoinedSettings<K, V1, V2> settings;
 
     private PlannedStreamJoin(
             PlannedStream<K, V1> left,
             PlannedStream<K, V2> right,
-            JoinBounds reach,
+            JoinBounds bounds,
             StreamJoinedSettings<K, V1, V2> settings) {
         this.recorder = left.recorder();
         this.left = left;
         this.right = right;
-        this.reach = reach;
+        this.bounds = bounds;
         this.settings = settings;
     }
 
@@ -62,10 +62,10 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
             throw new IllegalArgumentException("stream " + left.name()
                     + " can be joined only with a stream of the same StreamsBuilder, not with " + otherStream);
         }
-        JoinBounds reach = new JoinBounds(type, requireNonNull(windows, "windows cannot be null"));
+        JoinBounds bounds = new JoinBounds(type, requireNonNull(windows, "windows cannot be null"));
         StreamJoinedSettings<K, V1, V2> settings =
                 new StreamJoinedSettings<>(requireNonNull(streamJoined, "stream joined cannot be null"), windows);
-        return new PlannedStreamJoin<>(left, right, reach, settings);
+        return new PlannedStreamJoin<>(left, right, bounds, settings);
     }
 
     /** Records the join. */
@@ -75,30 +75,30 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
         SerdePair<K, V2> rightSerdes = settings.rightSerdes().or(right.serdes());
         int leftParent = left.byKeyForJoin(NamedSettings.suffixed(given, "-left"), leftSerdes);
         int rightParent = right.byKeyForJoin(NamedSettings.suffixed(given, "-right"), rightSerdes);
-        String leftSuffix = reach.type().keepsRight() ? "-outer-this-join" : "-this-join";
-        String rightSuffix = reach.type().keepsLeft() ? "-outer-other-join" : "-other-join";
+        String leftSuffix = bounds.type().keepsRight() ? "-outer-this-join" : "-this-join";
+        String rightSuffix = bounds.type().keepsLeft() ? "-outer-other-join" : "-other-join";
 
         String keepLeft = recorder.nodeName(NamedSettings.suffixed(given, "-this-windowed"), "KSTREAM-WINDOWED-");
         String keepRight = recorder.nodeName(NamedSettings.suffixed(given, "-other-windowed"), "KSTREAM-WINDOWED-");
         String generatedLeft =
-                recorder.nodeName(reach.type().keepsRight() ? "KSTREAM-OUTERTHIS-" : "KSTREAM-JOINTHIS-");
+                recorder.nodeName(bounds.type().keepsRight() ? "KSTREAM-OUTERTHIS-" : "KSTREAM-JOINTHIS-");
         String generatedRight =
-                recorder.nodeName(reach.type().keepsLeft() ? "KSTREAM-OUTEROTHER-" : "KSTREAM-JOINOTHER-");
+                recorder.nodeName(bounds.type().keepsLeft() ? "KSTREAM-OUTEROTHER-" : "KSTREAM-JOINOTHER-");
         StreamJoin.Names names = new StreamJoin.Names(
                 orElse(NamedSettings.suffixed(given, leftSuffix), generatedLeft),
                 orElse(NamedSettings.suffixed(given, rightSuffix), generatedRight),
                 recorder.nodeName(NamedSettings.suffixed(given, "-merge"), "KSTREAM-MERGE-"));
 
-        long retentionMs = reach.retentionMs();
+        long retentionMs = bounds.retentionMs();
         StreamJoinStores stores = new StreamJoinStores(
-                settings.leftStore(generatedLeft, leftSuffix, leftSerdes, reach.windows(), retentionMs),
-                settings.rightStore(generatedRight, rightSuffix, rightSerdes, reach.windows(), retentionMs),
+                settings.leftStore(generatedLeft, leftSuffix, leftSerdes, bounds.windows(), retentionMs),
+                settings.rightStore(generatedRight, rightSuffix, rightSerdes, bounds.windows(), retentionMs),
                 pendingStore(generatedLeft));
         StreamJoinWork<?, ?, ?, ?> work = work(joiner, stores, leftSerdes, rightSerdes);
         StreamStep keepingLeft = keep(keepLeft, leftParent, stores.left());
         StreamStep keepingRight = keep(keepRight, rightParent, stores.right());
         StreamJoin join = recorder.add(id -> new StreamJoin(
-                id, names, keepingLeft.id(), keepingRight.id(), reach.type().keepsLeft(), work, stores));
+                id, names, keepingLeft.id(), keepingRight.id(), bounds.type().keepsLeft(), work, stores));
         return new PlannedStream<>(
                 recorder, join.id(), join.name(), new SerdePair<K, VOut>(leftSerdes.key(), null), false);
     }
@@ -108,11 +108,11 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
     }
 
     private Optional<Materialization> pendingStore(String generatedLeft) {
-        if (!reach.type().keepsLeft() || !new JoinWindowsSettings(reach.windows()).buffersUnmatched()) {
+        if (!bounds.type().keepsLeft() || !new JoinWindowsSettings(bounds.windows()).buffersUnmatched()) {
             return Optional.empty();
         }
         String number = generatedLeft.substring(generatedLeft.lastIndexOf('-'));
-        String suffix = reach.type().keepsRight() ? "-outer-shared-join" : "-left-shared-join";
+        String suffix = bounds.type().keepsRight() ? "-outer-shared-join" : "-left-shared-join";
         return Optional.of(settings.pendingStore(recorder.generated("KSTREAM-OUTERSHARED" + number), suffix));
     }
 
@@ -123,7 +123,7 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
             SerdePair<?, ?> leftSerdes,
             SerdePair<?, ?> rightSerdes) {
         StreamJoinWork<Object, Object, Object, @Nullable Object> work = StreamJoinWork.of(
-                reach,
+                bounds,
                 (ValueJoinerWithKey<@Nullable Object, @Nullable Object, @Nullable Object, @Nullable Object>) joiner,
                 stores.left().storeName(),
                 stores.right().storeName());

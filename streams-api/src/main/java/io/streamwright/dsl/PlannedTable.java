@@ -377,7 +377,7 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
             return planned;
         }
         throw new IllegalArgumentException("only a table of the same StreamsBuilder can be joined, not " + table
-                + ": it would be in another program");
+                + ": it belongs to another topology");
     }
 
     @Override

@@ -30,7 +30,7 @@ public class LogAndContinueProcessingExceptionHandler implements ProcessingExcep
     @Override
     public Response handleError(ErrorHandlerContext context, @Nullable Record<?, ?> record, Exception exception) {
         log.warn(
-                "processor failed and goes on with the next record: processor={} task={} topic={} partition={} offset={}",
+                "processor failed and the record is skipped: processor={} task={} topic={} partition={} offset={}",
                 context.processorNodeId(),
                 context.taskId(),
                 context.topic(),

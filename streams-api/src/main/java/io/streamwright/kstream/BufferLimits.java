@@ -20,8 +20,8 @@ public record BufferLimits(
     /** Checks the limits and copies the settings. */
     public BufferLimits {
         if (maxRecords < 0 || maxBytes < 0) {
-            throw new IllegalArgumentException("a buffer cannot hold less than nothing: maxRecords=" + maxRecords
-                    + " maxBytes=" + maxBytes + "; leave a limit out for none");
+            throw new IllegalArgumentException("buffer limits cannot be negative: maxRecords=" + maxRecords
+                    + " maxBytes=" + maxBytes + "; use unbounded() for no limit");
         }
         logConfig = Map.copyOf(logConfig);
     }

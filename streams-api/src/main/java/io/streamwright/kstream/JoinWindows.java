@@ -129,7 +129,7 @@ public class JoinWindows extends Windows<Window> {
     @Override
     public Map<Long, Window> windowsFor(long timestamp) {
         throw new UnsupportedOperationException(
-                "join windows begin and end with the records: there are none that a time as such is in");
+                "JoinWindows does not support windowsFor: its windows are relative to each record");
     }
 
     @Override

@@ -50,7 +50,7 @@ public class Printed<K extends @Nullable Object, V extends @Nullable Object> imp
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> Printed<K, V> toFile(String filePath) {
         if (requireNonNull(filePath, "file path cannot be null").isBlank()) {
-            throw new TopologyException("a stream is to be printed to a file without a name: name the file");
+            throw new TopologyException("the file path cannot be empty: name the file");
         }
         try {
             return new Printed<>(Files.newOutputStream(Path.of(filePath)));

@@ -32,7 +32,7 @@ public final class UnlimitedWindows extends Windows<UnlimitedWindow> {
         try {
             return new UnlimitedWindows(start.toEpochMilli());
         } catch (ArithmeticException e) {
-            throw new IllegalArgumentException("start=" + start + " is too far away for milliseconds in a long", e);
+            throw new IllegalArgumentException("start=" + start + " does not fit a long of milliseconds", e);
         }
     }
 

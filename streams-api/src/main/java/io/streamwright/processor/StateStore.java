@@ -91,7 +91,7 @@ public interface StateStore {
      * @throws UnsupportedOperationException if the store does not track its position
      */
     default Position getPosition() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not know how far it is");
+        throw new UnsupportedOperationException(getClass().getName() + " does not track its position");
     }
 
     /** Returns the approximate memory used by uncommitted writes, in bytes, or 0 if unknown. */

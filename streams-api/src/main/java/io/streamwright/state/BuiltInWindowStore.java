@@ -33,7 +33,8 @@ public record BuiltInWindowStore(
                     + " ms would drop windows of " + windowSize + " ms before they end: give at least that");
         }
         if (!timeOrdered && !keyOrdered) {
-            throw new IllegalArgumentException("window store " + name + ": entries lie by time, by key or both ways");
+            throw new IllegalArgumentException(
+                    "window store " + name + ": entries must be ordered by time, by key or both");
         }
     }
 

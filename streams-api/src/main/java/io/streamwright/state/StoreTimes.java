@@ -18,7 +18,7 @@ final class StoreTimes {
         try {
             return time.toEpochMilli();
         } catch (ArithmeticException e) {
-            throw new IllegalArgumentException(name + "=" + time + " is too far away for milliseconds in a long", e);
+            throw new IllegalArgumentException(name + "=" + time + " does not fit a long of milliseconds", e);
         }
     }
 

@@ -99,7 +99,7 @@ public final class TopologyGraph {
                 throw new TopologyException("source " + added.name() + " reads topic " + topic.name()
                         + ", which source " + present.name() + " already reads: "
                         + (oneFeedsStore
-                                ? "a topic that fills a store of its own cannot be read a second time"
+                                ? "the topic of a global or read-only store cannot be read a second time"
                                 : "use " + present.name()
                                         + " as the parent of both branches, or in the DSL derive one with toTable() or toStream()")
                         + conflictWith(callSites.get(present.name())));
@@ -170,7 +170,7 @@ public final class TopologyGraph {
     public void addUnshownParent(String sink, String processor) {
         if (!(nodes.get(sink) instanceof SinkNode) || !(nodes.get(processor) instanceof ProcessorNode)) {
             throw new TopologyException("node " + processor + " cannot forward to " + sink
-                    + ": the one has to be a processor, the other a sink that was added before");
+                    + ": expected an existing processor and an existing sink");
         }
         unshownParents.computeIfAbsent(sink, name -> new LinkedHashSet<>()).add(processor);
     }
@@ -254,7 +254,7 @@ public final class TopologyGraph {
     private void checkFree(StoreBuilder<?> builder) {
         if (stores.containsKey(builder.name())) {
             throw new TopologyException("a store with the name " + builder.name()
-                    + " was already added, and the one that is added now is kept by a processor of its own: use another name"
+                    + " was already added, and a global or read-only store cannot share it: use another name"
                     + conflictWith(storeCallSites.get(builder.name())));
         }
     }
@@ -419,7 +419,7 @@ public final class TopologyGraph {
     public void copartition(Collection<String> sources) {
         for (String source : sources) {
             if (!(nodes.get(source) instanceof SourceNode)) {
-                throw new TopologyException("node " + source + " cannot be copartitioned: it is no source");
+                throw new TopologyException("node " + source + " cannot be copartitioned: it is not a source");
             }
         }
         copartitionedSources.add(Set.copyOf(sources));
@@ -523,7 +523,7 @@ public final class TopologyGraph {
             }
             if (isGlobal(parent)) {
                 throw new TopologyException(kind + " " + name + " has the parent " + parent
-                        + ", which keeps a global store and forwards nothing: read the store instead");
+                        + ", which updates a global store and forwards nothing: read the store instead");
             }
             if (found instanceof SinkNode) {
                 throw new TopologyException(kind + " " + name + " has the sink " + parent

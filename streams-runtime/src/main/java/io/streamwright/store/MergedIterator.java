@@ -83,7 +83,7 @@ final class MergedIterator implements StoreIterator {
     private Entry current() {
         Entry current = entry;
         if (current == null) {
-            throw new IllegalStateException("the iterator stands behind the last entry");
+            throw new IllegalStateException("the iterator is exhausted");
         }
         return current;
     }

@@ -33,7 +33,7 @@ final class OpenIterators {
     /** The call site of each open iterator. */
     private final List<String> openedAt = new ArrayList<>();
 
-    private boolean anyForgotten;
+    private boolean anyLeaked;
     private long warnsFrom = FIRST_WARNING;
 
     OpenIterators(String store) {
@@ -41,7 +41,7 @@ final class OpenIterators {
     }
 
     void add(MergedIterator iterator) {
-        boolean noted = anyForgotten || openedAt.size() >= NOTED_FROM;
+        boolean noted = anyLeaked || openedAt.size() >= NOTED_FROM;
         open.add(iterator);
         openedAt.add(noted ? IteratorCallSite.find() : NOT_NOTED);
     }
@@ -61,8 +61,8 @@ final class OpenIterators {
     }
 
     /** Checks for leaks and warns if there are many. Called while no record is being processed. */
-    void lookBetweenTransactions(TaskId task) {
-        anyForgotten |= !openedAt.isEmpty();
+    void checkForLeaks(TaskId task) {
+        anyLeaked |= !openedAt.isEmpty();
         if (openedAt.size() >= warnsFrom) {
             warnsFrom = (long) openedAt.size() * NEXT_WARNING_TIMES;
             LOG.warn(

@@ -89,7 +89,7 @@ record OpenStore(
         boolean moves = next != StoreUpdate.NO_POSITION && next != position();
         return changes.isEmpty() && !moves
                 ? List.of()
-                : bytes.committing(new StoreUpdate(name(), next, keys.leftBehind(bytes), changes));
+                : bytes.committing(new StoreUpdate(name(), next, keys.expiredRange(bytes), changes));
     }
 
     /** Returns whether a commit that reached these offsets moves the store's position. */

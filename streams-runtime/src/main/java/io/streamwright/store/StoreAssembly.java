@@ -99,7 +99,7 @@ final class StoreAssembly {
             if (definition.builder() instanceof SpecifiedStoreBuilder<?> builder) {
                 OpenStore store = assembly.open(definition, builder.spec());
                 stores.put(store.name(), store);
-                assembly.publish(store, store.typed().likewise());
+                assembly.publish(store, store.typed().viewFactory());
             } else {
                 assembly.openCustom(definition, stores, customs);
             }
@@ -273,8 +273,8 @@ final class StoreAssembly {
      *
      * @param reader provides the default serdes
      */
-    static StateStore likewise(OpenStore store, StoreBytes bytes, StateStoreContext reader) {
-        TypedStore<?, ?> other = store.typed().again();
+    static StateStore viewOf(OpenStore store, StoreBytes bytes, StateStoreContext reader) {
+        TypedStore<?, ?> other = store.typed().unopenedCopy();
         other.open(bytes, serdeTopic(store.definition(), reader), reader);
         return other;
     }

@@ -26,7 +26,7 @@ public interface StoreKeys {
     }
 
     /** Returns the key range that expires when the sealed transaction commits, if any. */
-    Optional<KeyRange> leftBehind(TransactionalStore store);
+    Optional<KeyRange> expiredRange(TransactionalStore store);
 
     /**
      * Converts changelog records to a store update, ignoring records without a key.
@@ -63,7 +63,7 @@ public interface StoreKeys {
         }
 
         @Override
-        public Optional<KeyRange> leftBehind(TransactionalStore store) {
+        public Optional<KeyRange> expiredRange(TransactionalStore store) {
             return Optional.empty();
         }
 

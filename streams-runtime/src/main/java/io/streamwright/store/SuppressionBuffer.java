@@ -40,7 +40,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
     }
 
     @Override
-    protected TypedStore<K, V> again() {
+    protected TypedStore<K, V> unopenedCopy() {
         return new SuppressionBuffer<>(spec);
     }
 
@@ -56,7 +56,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         TimeOrder known = order;
         if (known == null) {
             known = new TimeOrder();
-            try (StoreIterator updates = ground().bytes().iterate(BufferFormat.UPDATES, true)) {
+            try (StoreIterator updates = binding().bytes().iterate(BufferFormat.UPDATES, true)) {
                 for (; updates.isValid(); updates.advance()) {
                     known.add(keyOf(updates.key()), BufferedUpdate.of(updates.value()));
                 }
@@ -69,7 +69,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
     private static Bytes keyOf(Bytes stored) {
         byte[] key = BufferFormat.key(stored);
         if (key == null) {
-            throw new IllegalArgumentException("no update lies at " + stored);
+            throw new IllegalArgumentException("no buffered update has key " + stored);
         }
         return Bytes.wrap(key);
     }
@@ -96,24 +96,24 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
     @Override
     public long streamTimeMs() {
-        return BufferFormat.time(ground().bytes().get(BufferFormat.CLOCK));
+        return BufferFormat.time(binding().bytes().get(BufferFormat.CLOCK));
     }
 
     @Override
     public void advance(long streamTimeMs) {
         if (streamTimeMs > streamTimeMs()) {
-            ground().bytes().put(BufferFormat.CLOCK, BufferFormat.time(streamTimeMs));
+            binding().bytes().put(BufferFormat.CLOCK, BufferFormat.time(streamTimeMs));
         }
     }
 
     @Override
     public void put(long timeMs, Update<K, V> update) {
-        Ground<K, V> ground = ground();
-        Bytes key = ground.serdes().key(update.key());
+        Binding<K, V> binding = binding();
+        Bytes key = binding.serdes().key(update.key());
         Bytes stored = BufferFormat.stored(key.get());
-        byte[] old = valueBytes(ground, update.oldValue());
-        byte[] now = valueBytes(ground, update.newValue());
-        byte[] replaced = ground.bytes().get(stored);
+        byte[] old = valueBytes(binding, update.oldValue());
+        byte[] now = valueBytes(binding, update.newValue());
+        byte[] replaced = binding.bytes().get(stored);
         BufferedUpdate added;
         if (replaced == null) {
             added = new BufferedUpdate(timeMs, cause(update), old, old, now);
@@ -122,11 +122,11 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
             added = new BufferedUpdate(before.timeMs(), cause(update), before.prior(), old, now);
         }
         order().add(key, added);
-        ground.bytes().put(stored, added.toBytes());
+        binding.bytes().put(stored, added.toBytes());
     }
 
-    private static <K, V> byte @Nullable [] valueBytes(Ground<K, V> ground, @Nullable V value) {
-        return value == null ? null : ground.serdes().value(value);
+    private static <K, V> byte @Nullable [] valueBytes(Binding<K, V> binding, @Nullable V value) {
+        return value == null ? null : binding.serdes().value(value);
     }
 
     private static <K, V> BufferedUpdate.Cause cause(Update<K, V> update) {
@@ -141,12 +141,12 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
     @Override
     public @Nullable Waiting<V> waiting(K key) {
-        Ground<K, V> ground = ground();
-        byte[] update =
-                ground.bytes().get(BufferFormat.stored(ground.serdes().key(key).get()));
+        Binding<K, V> binding = binding();
+        byte[] update = binding.bytes()
+                .get(BufferFormat.stored(binding.serdes().key(key).get()));
         return update == null
                 ? null
-                : new Waiting<>(value(ground, BufferedUpdate.of(update).prior()));
+                : new Waiting<>(value(binding, BufferedUpdate.of(update).prior()));
     }
 
     @Override
@@ -156,32 +156,32 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
     @Override
     public Update<K, V> takeFirst() {
-        Ground<K, V> ground = ground();
+        Binding<K, V> binding = binding();
         if (order().size() == 0) {
             throw new NoSuchElementException("no update waits in store " + name());
         }
         Bytes key = order().firstKey();
         Bytes stored = BufferFormat.stored(key.get());
-        byte[] bytes = ground.bytes().get(stored);
+        byte[] bytes = binding.bytes().get(stored);
         if (bytes == null) {
             throw new IllegalStateException(
                     "store " + name() + " has no update of key " + key + ", which is in its order");
         }
         BufferedUpdate first = BufferedUpdate.of(bytes);
         Update<K, V> update = new Update<>(
-                ground.serdes().readKey(key),
-                value(ground, first.now()),
-                value(ground, first.prior()),
+                binding.serdes().readKey(key),
+                value(binding, first.now()),
+                value(binding, first.prior()),
                 first.cause().timestamp(),
                 new RecordHeaders(first.cause().headers()),
                 origin(first.cause()));
         order().remove(key, first);
-        ground.bytes().put(stored, null);
+        binding.bytes().put(stored, null);
         return update;
     }
 
-    private static <K, V> @Nullable V value(Ground<K, V> ground, byte @Nullable [] bytes) {
-        return bytes == null ? null : ground.serdes().readValue(bytes);
+    private static <K, V> @Nullable V value(Binding<K, V> binding, byte @Nullable [] bytes) {
+        return bytes == null ? null : binding.serdes().readValue(bytes);
     }
 
     private static Optional<RecordMetadata> origin(BufferedUpdate.Cause cause) {
@@ -228,7 +228,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
 
         @Override
-        public Optional<KeyRange> leftBehind(TransactionalStore bytes) {
+        public Optional<KeyRange> expiredRange(TransactionalStore bytes) {
             return Optional.empty();
         }
 

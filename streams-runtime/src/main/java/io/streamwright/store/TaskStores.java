@@ -141,7 +141,7 @@ public final class TaskStores implements AutoCloseable {
 
         OpenStore store = named(name);
         StoreBytes committed = view.follow(Objects.requireNonNull(view.stores().get(name), "store " + name));
-        return StoreAssembly.likewise(store, committed, reader);
+        return StoreAssembly.viewOf(store, committed, reader);
     }
 
     /**
@@ -430,7 +430,7 @@ public final class TaskStores implements AutoCloseable {
         stores.values().forEach(store -> store.bytes().beforeWrite());
         view.commit(consumed, () -> updates.forEach(CommittedStorage::write));
         stores.values().forEach(store -> store.bytes().afterCommit());
-        stores.values().forEach(store -> store.bytes().iterators().lookBetweenTransactions(options.taskId()));
+        stores.values().forEach(store -> store.bytes().iterators().checkForLeaks(options.taskId()));
         sealed = false;
         stores.values().forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));
         customs.forEach((name, custom) -> custom.committed(position(name)));

@@ -54,41 +54,41 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
     }
 
     @Override
-    protected TypedStore<K, V> again() {
+    protected TypedStore<K, V> unopenedCopy() {
         return of(spec);
     }
 
     @Override
     public StoredRow<K, V> row(K key) {
-        Ground<K, V> ground = ground();
-        Row<K, V> row = ground.keyRow(key);
-        return row.holding(ground.bytes().get(row.keyBytes()));
+        Binding<K, V> binding = binding();
+        Row<K, V> row = binding.keyRow(key);
+        return row.holding(binding.bytes().get(row.keyBytes()));
     }
 
     @Override
     public StoredRow<K, V> write(K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> previous) {
         Row<K, V> row =
-                ground().row(key, ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), previous);
+                binding().row(key, ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), previous);
         put(row);
         return row;
     }
 
     @Override
     public void put(K key, @Nullable S value) {
-        put(ground().row(key, value, shape, null));
+        put(binding().row(key, value, shape, null));
     }
 
     private void put(Row<K, V> row) {
-        ground().bytes().put(row.keyBytes(), row.stored(), row.headersOfDeletion());
+        binding().bytes().put(row.keyBytes(), row.stored(), row.headersOfDeletion());
     }
 
     private Bytes keyBytes(K key) {
-        return ground().keyRow(key).keyBytes();
+        return binding().keyRow(key).keyBytes();
     }
 
     @Override
     public @Nullable S putIfAbsent(K key, @Nullable S value) {
-        Ground<K, V> current = ground();
+        Binding<K, V> current = binding();
         current.bytes().requireWritable();
         Row<K, V> row = current.row(key, value, shape, null);
         byte[] present = current.bytes().get(row.keyBytes());
@@ -107,7 +107,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
 
     @Override
     public @Nullable S delete(K key) {
-        Ground<K, V> current = ground();
+        Binding<K, V> current = binding();
         Row<K, V> row = current.keyRow(key);
         byte[] present = current.bytes().get(row.keyBytes());
         put(row);
@@ -116,7 +116,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
 
     @Override
     public @Nullable S get(K key) {
-        Ground<K, V> current = ground();
+        Binding<K, V> current = binding();
         byte[] present = current.bytes().get(keyBytes(key));
         return current.serdes().read(present, shape);
     }
@@ -149,17 +149,17 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
     public <PS extends Serializer<P>, P> KeyValueIterator<K, S> prefixScan(P prefix, PS prefixKeySerializer) {
         Objects.requireNonNull(prefix, "prefix cannot be null");
         Objects.requireNonNull(prefixKeySerializer, "prefixKeySerializer cannot be null");
-        return iterate(KeyRange.ofPrefix(ground().serdes().prefix(prefix, prefixKeySerializer)), true);
+        return iterate(KeyRange.ofPrefix(binding().serdes().prefix(prefix, prefixKeySerializer)), true);
     }
 
     private KeyValueIterator<K, S> iterate(KeyRange range, boolean forward) {
-        Ground<K, V> current = ground();
+        Binding<K, V> current = binding();
         return new TypedIterator(current.bytes().iterate(range, forward), current.serdes());
     }
 
     @Override
     public long approximateNumEntries() {
-        return ground().bytes().approximateEntries();
+        return binding().bytes().approximateEntries();
     }
 
     @Override
@@ -225,12 +225,12 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
 
         @Override
         public List<K> keysNotAfter(long timeMs, int maxKeys) {
-            Ground<K, V> ground = ground();
-            if (!(ground.bytes() instanceof TimedRows rows)) {
+            Binding<K, V> binding = binding();
+            if (!(binding.bytes() instanceof TimedRows rows)) {
                 throw new IllegalStateException("store " + name() + " does not find rows by time");
             }
             return rows.keysNotAfter(timeMs, maxKeys).stream()
-                    .map(key -> ground.serdes().readKey(key, rows.get(key), LogRecord.NO_HEADERS))
+                    .map(key -> binding.serdes().readKey(key, rows.get(key), LogRecord.NO_HEADERS))
                     .toList();
         }
     }
@@ -253,12 +253,12 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
 
         @Override
         public Timestamped<K, V> withoutHeaders() {
-            Timestamped<K, V> face = withoutHeaders;
-            if (face == null) {
-                face = onSameGround(new Timestamped<>(spec));
-                withoutHeaders = face;
+            Timestamped<K, V> view = withoutHeaders;
+            if (view == null) {
+                view = sharingEntries(new Timestamped<>(spec));
+                withoutHeaders = view;
             }
-            return face;
+            return view;
         }
     }
 }

@@ -49,21 +49,21 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     }
 
     @Override
-    protected TypedStore<K, V> again() {
+    protected TypedStore<K, V> unopenedCopy() {
         return of(spec);
     }
 
     /** Returns the highest session end written, including deleted sessions. A session end is a record timestamp. */
     @Override
     public long streamTimeMs() {
-        return header(ground()).observedMs();
+        return header(binding()).observedMs();
     }
 
     @Override
     public void put(Windowed<K> sessionKey, @Nullable S aggregate) {
         Window session =
                 Objects.requireNonNull(sessionKey, "session cannot be null").window();
-        putRow(ground().row(sessionKey.key(), aggregate, shape, null), session);
+        putRow(binding().row(sessionKey.key(), aggregate, shape, null), session);
     }
 
     @Override
@@ -73,8 +73,8 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
 
     @Override
     void putRow(Row<K, V> row, Window session) {
-        Ground<K, V> ground = ground();
-        put(ground, header(ground), windowKey(row.keyBytes().get(), session), row);
+        Binding<K, V> binding = binding();
+        put(binding, header(binding), windowKey(row.keyBytes().get(), session), row);
     }
 
     @Override
@@ -84,9 +84,9 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
 
     @Override
     public @Nullable S fetchSession(K key, long sessionStartTime, long sessionEndTime) {
-        Ground<K, V> ground = ground();
-        byte[] stored = find(ground, SessionKey.of(keyBytes(ground, key), sessionStartTime, sessionEndTime));
-        return ground.serdes().read(stored, shape);
+        Binding<K, V> binding = binding();
+        byte[] stored = find(binding, SessionKey.of(keyBytes(binding, key), sessionStartTime, sessionEndTime));
+        return binding.serdes().read(stored, shape);
     }
 
     @Override
@@ -112,13 +112,13 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     }
 
     private KeyValueIterator<Windowed<K>, S> ofKey(K key, long earliestEndMs, long latestStartMs, boolean forward) {
-        Ground<K, V> ground = ground();
-        byte[] keyBytes = keyBytes(ground, key);
-        Times ends = times(ground, earliestEndMs, latestEndMs(ground, latestStartMs));
+        Binding<K, V> binding = binding();
+        byte[] keyBytes = keyBytes(binding, key);
+        Times ends = times(binding, earliestEndMs, latestEndMs(binding, latestStartMs));
         return entries(
-                ground,
+                binding,
                 ends,
-                ranges(ground, ends, part -> layout().rangesOf(keyBytes, part.fromMs(), part.toMs())),
+                ranges(binding, ends, part -> layout().rangesOf(keyBytes, part.fromMs(), part.toMs())),
                 stored -> ends.contain(layout().timeOf(stored))
                         && SessionKey.startOf(stored.get()) <= latestStartMs
                         && layout().hasKey(stored, keyBytes),
@@ -149,13 +149,13 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
 
     private KeyValueIterator<Windowed<K>, S> ofKeys(
             @Nullable K keyFrom, @Nullable K keyTo, long earliestEndMs, long latestStartMs, boolean forward) {
-        Ground<K, V> ground = ground();
-        Keys keys = new Keys(optionalKeyBytes(ground, keyFrom), optionalKeyBytes(ground, keyTo));
-        Times ends = times(ground, earliestEndMs, latestEndMs(ground, latestStartMs));
+        Binding<K, V> binding = binding();
+        Keys keys = new Keys(optionalKeyBytes(binding, keyFrom), optionalKeyBytes(binding, keyTo));
+        Times ends = times(binding, earliestEndMs, latestEndMs(binding, latestStartMs));
         return entries(
-                ground,
+                binding,
                 ends,
-                ranges(ground, ends, part -> layout().ranges(keys.first(), keys.last(), part.fromMs(), part.toMs())),
+                ranges(binding, ends, part -> layout().ranges(keys.first(), keys.last(), part.fromMs(), part.toMs())),
                 stored -> ends.contain(layout().timeOf(stored))
                         && SessionKey.startOf(stored.get()) <= latestStartMs
                         && keys.contain(layout().keyOf(stored)),
@@ -164,12 +164,12 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
 
     @Override
     public KeyValueIterator<Windowed<K>, S> findSessions(long earliestSessionEndTime, long latestSessionEndTime) {
-        Ground<K, V> ground = ground();
-        Times ends = times(ground, earliestSessionEndTime, latestSessionEndTime);
+        Binding<K, V> binding = binding();
+        Times ends = times(binding, earliestSessionEndTime, latestSessionEndTime);
         return entries(
-                ground,
+                binding,
                 ends,
-                ranges(ground, ends, part -> layout().ranges(null, null, part.fromMs(), part.toMs())),
+                ranges(binding, ends, part -> layout().ranges(null, null, part.fromMs(), part.toMs())),
                 stored -> ends.contain(layout().timeOf(stored)),
                 true);
     }
@@ -178,23 +178,23 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
      * Bounds the ends of the sessions that start up to a time, so that a search does not read a whole retained backlog.
      * Sessions from before the store began to retain end within one retention of its oldest time.
      */
-    private long latestEndMs(Ground<K, V> ground, long latestStartMs) {
-        WindowHeader header = header(ground);
+    private long latestEndMs(Binding<K, V> binding, long latestStartMs) {
+        WindowHeader header = header(binding);
         return Math.max(
                 LongMath.saturatedAdd(latestStartMs, header.longestMs()),
                 LongMath.saturatedAdd(header.retainedFromMs(), supplier.retentionPeriod()));
     }
 
     private KeyValueIterator<Windowed<K>, S> entries(
-            Ground<K, V> ground, Times ends, List<KeyRange> ranges, Predicate<Bytes> inside, boolean forward) {
+            Binding<K, V> binding, Times ends, List<KeyRange> ranges, Predicate<Bytes> inside, boolean forward) {
         return new WindowEntries<>(
                 name(),
-                open(ground, ends, ranges, forward),
+                open(binding, ends, ranges, forward),
                 inside,
                 (stored, value) -> new Windowed<>(
-                        readKey(ground, stored, value),
+                        readKey(binding, stored, value),
                         new SessionWindow(SessionKey.startOf(stored.get()), layout().timeOf(stored))),
-                stored -> ground.serdes().read(stored, shape));
+                stored -> binding.serdes().read(stored, shape));
     }
 
     @Override
@@ -229,12 +229,12 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
 
         @Override
         public SessionStore<K, V> withoutHeaders() {
-            Plain<K, V> face = withoutHeaders;
-            if (face == null) {
-                face = onSameGround(new Plain<>(spec));
-                withoutHeaders = face;
+            Plain<K, V> view = withoutHeaders;
+            if (view == null) {
+                view = sharingEntries(new Plain<>(spec));
+                withoutHeaders = view;
             }
-            return face;
+            return view;
         }
     }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class TypedStore<K, V> implements StateStore {
     private final StoreSpec<?> spec;
     /** Null before opening and after closing. */
-    private @Nullable Ground<K, V> ground;
+    private @Nullable Binding<K, V> binding;
     /** Null in a task, which opens, commits and closes its stores itself. */
     private @Nullable Standalone standalone;
 
@@ -40,7 +40,7 @@ public abstract class TypedStore<K, V> implements StateStore {
     }
 
     /** Returns a new, unopened store with the same specification. */
-    protected abstract TypedStore<K, V> again();
+    protected abstract TypedStore<K, V> unopenedCopy();
 
     /** Makes the store usable outside of a task; null leaves its life cycle to a task. */
     final void standAlone(@Nullable Standalone lifecycle) {
@@ -53,25 +53,25 @@ public abstract class TypedStore<K, V> implements StateStore {
 
     /** Opens the store on the bytes of a task. */
     final void open(StoreBytes bytes, String serdeTopic, StateStoreContext context) {
-        ground = new Ground<>(bytes, StoreSerdes.<K, V>of(spec, serdeTopic, context), context.taskId());
+        binding = new Binding<>(bytes, StoreSerdes.<K, V>of(spec, serdeTopic, context), context.taskId());
         opened(bytes);
     }
 
     /** Returns a thread-safe factory that wraps other byte stores in this store's type and serdes. */
-    Function<StoreBytes, StateStore> likewise() {
-        Ground<K, V> ours = ground();
+    Function<StoreBytes, StateStore> viewFactory() {
+        Binding<K, V> ours = binding();
         return bytes -> {
-            TypedStore<K, V> other = again();
-            other.ground = new Ground<>(bytes, ours.serdes, ours.task);
+            TypedStore<K, V> other = unopenedCopy();
+            other.binding = new Binding<>(bytes, ours.serdes, ours.task);
             other.opened(bytes);
             return other;
         };
     }
 
     /** Opens another kind of store on the same bytes, with the same serdes. */
-    final <T extends TypedStore<K, V>> T onSameGround(T other) {
-        Ground<K, V> ours = ground();
-        ((TypedStore<K, V>) other).ground = ours;
+    final <T extends TypedStore<K, V>> T sharingEntries(T other) {
+        Binding<K, V> ours = binding();
+        ((TypedStore<K, V>) other).binding = ours;
         other.opened(ours.bytes);
         return other;
     }
@@ -84,8 +84,8 @@ public abstract class TypedStore<K, V> implements StateStore {
      *
      * @throws InvalidStateStoreException if the store is not open
      */
-    protected Ground<K, V> ground() {
-        Ground<K, V> current = ground;
+    protected Binding<K, V> binding() {
+        Binding<K, V> current = binding;
         if (current == null || current.bytes.isClosed()) {
             throw new InvalidStateStoreException("store " + name() + " is not open: "
                     + (current == null ? "init was not called, or it was closed" : "its task was closed or has moved"));
@@ -111,31 +111,31 @@ public abstract class TypedStore<K, V> implements StateStore {
     }
 
     private StoreStatus status() {
-        Ground<K, V> current = ground();
+        Binding<K, V> current = binding();
         return new StoreStatus(current.task, current.bytes.consumed());
     }
 
     /** Joins the task of a custom store that wraps this one, or else opens a standalone store. */
     @Override
     public void init(StateStoreContext context, StateStore root) {
-        if (ground == null && standalone != null) {
+        if (binding == null && standalone != null) {
             context.register(root, new Registration(this));
         }
-        if (ground == null && standalone != null) {
+        if (binding == null && standalone != null) {
             open(standalone.open(context), context.applicationId() + "-" + name() + "-changelog", context);
         }
     }
 
     @Override
     public long approximateNumUncommittedBytes() {
-        Ground<K, V> current = ground;
+        Binding<K, V> current = binding;
         return current == null ? 0 : current.bytes.uncommittedBytes();
     }
 
     /** Commits the writes of a standalone store. Does nothing for a store of a task. */
     @Override
     public void commit(Map<TopicPartition, Long> changelogOffsets) {
-        if (ground != null && standalone != null) {
+        if (binding != null && standalone != null) {
             standalone.commit();
         }
     }
@@ -149,8 +149,8 @@ public abstract class TypedStore<K, V> implements StateStore {
     /** Commits and closes a standalone store. Does nothing for a store of a task. */
     @Override
     public void close() {
-        if (ground != null && standalone != null) {
-            ground = null;
+        if (binding != null && standalone != null) {
+            binding = null;
             standalone.commit();
             standalone.close();
         }
@@ -158,7 +158,7 @@ public abstract class TypedStore<K, V> implements StateStore {
 
     @Override
     public boolean isOpen() {
-        return ground != null && !ground.bytes.isClosed();
+        return binding != null && !binding.bytes.isClosed();
     }
 
     /** The life cycle of a store that belongs to no task. */
@@ -171,7 +171,7 @@ public abstract class TypedStore<K, V> implements StateStore {
     }
 
     /** The entries and serdes of an open store. */
-    protected record Ground<K, V>(StoreBytes bytes, StoreSerdes<K, V> serdes, TaskId task) {
+    protected record Binding<K, V>(StoreBytes bytes, StoreSerdes<K, V> serdes, TaskId task) {
         Row<K, V> keyRow(K key) {
             return Row.ofKey(serdes, bytes, key);
         }

@@ -52,7 +52,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     }
 
     @Override
-    protected TypedStore<K, V> again() {
+    protected TypedStore<K, V> unopenedCopy() {
         return of(spec);
     }
 
@@ -62,15 +62,15 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
      */
     @Override
     public long streamTimeMs() {
-        WindowHeader header = header(ground());
-        return ground().serdes().layout().hasTimestamp() ? header.newestMs() : header.observedMs();
+        WindowHeader header = header(binding());
+        return binding().serdes().layout().hasTimestamp() ? header.newestMs() : header.observedMs();
     }
 
     @Override
     public void put(K key, @Nullable S value, long windowStartTimestamp) {
-        Ground<K, V> ground = ground();
-        ground.bytes().requireWritable();
-        putRow(ground.row(key, value, shape, null), windowStartTimestamp);
+        Binding<K, V> binding = binding();
+        binding.bytes().requireWritable();
+        putRow(binding.row(key, value, shape, null), windowStartTimestamp);
     }
 
     @Override
@@ -84,26 +84,26 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     }
 
     private void putRow(Row<K, V> row, long windowStartTimestamp) {
-        Ground<K, V> ground = ground();
+        Binding<K, V> binding = binding();
         if (windowStartTimestamp < 0) {
             throw new IllegalArgumentException(
                     "store " + name() + ": a window cannot start before the epoch: " + windowStartTimestamp);
         }
-        WindowHeader header = header(ground);
+        WindowHeader header = header(binding);
         if (supplier.retainDuplicates() && !row.exists()) {
-            takeNumber(ground, header);
+            skipSequence(binding, header);
             return;
         }
         int sequence = supplier.retainDuplicates() ? header.nextSequence() : 0;
-        boolean isTaken = put(ground, header, WindowKey.of(row.keyBytes().get(), windowStartTimestamp, sequence), row);
+        boolean isTaken = put(binding, header, WindowKey.of(row.keyBytes().get(), windowStartTimestamp, sequence), row);
         if (!isTaken && supplier.retainDuplicates()) {
-            takeNumber(ground, header);
+            skipSequence(binding, header);
         }
     }
 
     /** Uses up a sequence number for a dropped value, so that later changelog keys match those of Kafka Streams. */
-    private void takeNumber(Ground<K, V> ground, WindowHeader header) {
-        ground.bytes()
+    private void skipSequence(Binding<K, V> binding, WindowHeader header) {
+        binding.bytes()
                 .put(
                         WindowHeader.KEY,
                         header.withSequence(header.nextSequence()).toBytes());
@@ -111,9 +111,9 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
 
     @Override
     public @Nullable S fetch(K key, long time) {
-        Ground<K, V> ground = ground();
-        byte[] stored = find(ground, WindowKey.of(keyBytes(ground, key), time, 0));
-        return ground.serdes().read(stored, shape);
+        Binding<K, V> binding = binding();
+        byte[] stored = find(binding, WindowKey.of(keyBytes(binding, key), time, 0));
+        return binding.serdes().read(stored, shape);
     }
 
     @Override
@@ -127,19 +127,19 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     }
 
     private WindowStoreIterator<S> ofKey(K key, long timeFrom, long timeTo, boolean forward) {
-        Ground<K, V> ground = ground();
-        byte[] keyBytes = keyBytes(ground, key);
-        Times times = times(ground, timeFrom, timeTo);
+        Binding<K, V> binding = binding();
+        byte[] keyBytes = keyBytes(binding, key);
+        Times times = times(binding, timeFrom, timeTo);
         return new WindowEntries.OfKey<>(
                 name(),
                 open(
-                        ground,
+                        binding,
                         times,
-                        ranges(ground, times, part -> layout().rangesOf(keyBytes, part.fromMs(), part.toMs())),
+                        ranges(binding, times, part -> layout().rangesOf(keyBytes, part.fromMs(), part.toMs())),
                         forward),
                 stored -> times.contain(layout().timeOf(stored)) && layout().hasKey(stored, keyBytes),
                 (stored, value) -> layout().timeOf(stored),
-                stored -> ground.serdes().read(stored, shape));
+                stored -> binding.serdes().read(stored, shape));
     }
 
     @Override
@@ -175,27 +175,27 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
 
     private KeyValueIterator<Windowed<K>, S> ofKeys(
             @Nullable K keyFrom, @Nullable K keyTo, long timeFrom, long timeTo, boolean forward) {
-        Ground<K, V> ground = ground();
-        Keys keys = new Keys(optionalKeyBytes(ground, keyFrom), optionalKeyBytes(ground, keyTo));
-        Times times = times(ground, timeFrom, timeTo);
+        Binding<K, V> binding = binding();
+        Keys keys = new Keys(optionalKeyBytes(binding, keyFrom), optionalKeyBytes(binding, keyTo));
+        Times times = times(binding, timeFrom, timeTo);
         return new WindowEntries<>(
                 name(),
                 open(
-                        ground,
+                        binding,
                         times,
                         ranges(
-                                ground,
+                                binding,
                                 times,
                                 part -> layout().ranges(keys.first(), keys.last(), part.fromMs(), part.toMs())),
                         forward),
                 stored -> times.contain(layout().timeOf(stored)) && keys.contain(layout().keyOf(stored)),
-                (stored, value) -> windowed(ground, stored, value),
-                stored -> ground.serdes().read(stored, shape));
+                (stored, value) -> windowed(binding, stored, value),
+                stored -> binding.serdes().read(stored, shape));
     }
 
-    private Windowed<K> windowed(Ground<K, V> ground, Bytes stored, byte[] value) {
+    private Windowed<K> windowed(Binding<K, V> binding, Bytes stored, byte[] value) {
         return new Windowed<>(
-                readKey(ground, stored, value), TimeWindow.ofSize(layout().timeOf(stored), supplier.windowSize()));
+                readKey(binding, stored, value), TimeWindow.ofSize(layout().timeOf(stored), supplier.windowSize()));
     }
 
     @Override
@@ -237,12 +237,12 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
 
         @Override
         public TimestampedWindowStore<K, V> withoutHeaders() {
-            Timestamped<K, V> face = withoutHeaders;
-            if (face == null) {
-                face = onSameGround(new Timestamped<>(spec));
-                withoutHeaders = face;
+            Timestamped<K, V> view = withoutHeaders;
+            if (view == null) {
+                view = sharingEntries(new Timestamped<>(spec));
+                withoutHeaders = view;
             }
-            return face;
+            return view;
         }
     }
 }

@@ -77,18 +77,18 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
 
     @Override
     public StoredRow<Windowed<K>, V> row(Windowed<K> key) {
-        Ground<K, V> ground = ground();
-        Row<K, V> row = ground.keyRow(key.key());
+        Binding<K, V> binding = binding();
+        Row<K, V> row = binding.keyRow(key.key());
         byte[] windowKey = windowKey(row.keyBytes().get(), key.window());
-        return new Row.InWindow<>(row.holding(find(ground, windowKey)), key.window(), windowKey);
+        return new Row.InWindow<>(row.holding(find(binding, windowKey)), key.window(), windowKey);
     }
 
     @Override
     public StoredRow<Windowed<K>, V> write(
             Windowed<K> key, @Nullable V value, long timestamp, @Nullable StoredRow<Windowed<K>, V> previous) {
         Row<K, V> earlier = previous instanceof Row.InWindow<K, V> known ? known.row() : null;
-        Row<K, V> row = ground().row(
-                        key.key(), ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), earlier);
+        Row<K, V> row = binding()
+                .row(key.key(), ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), earlier);
         putRow(row, key.window());
         return new Row.InWindow<>(row, key.window(), windowKey(row.keyBytes().get(), key.window()));
     }
@@ -105,26 +105,26 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     }
 
     private Bytes scanned(Windowed<K> key) {
-        return layout().scanned(windowKey(keyBytes(ground(), key.key()), key.window()));
+        return layout().scanned(windowKey(keyBytes(binding(), key.key()), key.window()));
     }
 
     final WindowLayout layout() {
         return Objects.requireNonNull(layout, "layout of an open store");
     }
 
-    final WindowHeader header(Ground<K, V> ground) {
-        byte[] stored = ground.bytes().get(WindowHeader.KEY);
+    final WindowHeader header(Binding<K, V> binding) {
+        byte[] stored = binding.bytes().get(WindowHeader.KEY);
         WindowHeader header = stored == writtenHeaderBytes ? writtenHeader : WindowHeader.of(stored);
         return header == null ? layout().fresh() : header;
     }
 
     /** Serializes a key for a lookup. */
-    final byte[] keyBytes(Ground<K, V> ground, K key) {
-        return ground.keyRow(key).keyBytes().get();
+    final byte[] keyBytes(Binding<K, V> binding, K key) {
+        return binding.keyRow(key).keyBytes().get();
     }
 
-    final byte @Nullable [] optionalKeyBytes(Ground<K, V> ground, @Nullable K key) {
-        return key == null ? null : keyBytes(ground, key);
+    final byte @Nullable [] optionalKeyBytes(Binding<K, V> binding, @Nullable K key) {
+        return key == null ? null : keyBytes(binding, key);
     }
 
     /**
@@ -133,21 +133,21 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
      * @param header the store's header before the write
      * @param windowKey the key in changelog format
      */
-    final boolean put(Ground<K, V> ground, WindowHeader header, byte[] windowKey, Row<K, V> row) {
+    final boolean put(Binding<K, V> binding, WindowHeader header, byte[] windowKey, Row<K, V> row) {
         long timeMs = spec.form().timeOf(windowKey);
         if (timeMs < layout().firstLiveMs(header)) {
             LOG.debug(
-                    "store={} window time={} left behind: streamTime={} retentionMs={}",
+                    "store={} window time={} expired: streamTime={} retentionMs={}",
                     name(),
                     timeMs,
                     header.observedMs(),
                     spec.retentionMs());
             return false;
         }
-        StoreBytes bytes = ground.bytes();
+        StoreBytes bytes = binding.bytes();
 
         layout().forEachPlace(windowKey, place -> bytes.put(place, row.stored(), row.headersOfDeletion()));
-        long changedMs = ground.serdes().layout().timestamp(row.stored(), bytes.currentTimestamp());
+        long changedMs = binding.serdes().layout().timestamp(row.stored(), bytes.currentTimestamp());
         WindowHeader after = header.after(timeMs, changedMs, spec.form().sequenceOf(windowKey));
         if (timeMs > header.observedMs() || header.retainedFromMs() != WindowHeader.NOT_RETAINED) {
             long neededMs = Math.min(retainedFromMs, layout().retentionStartMs(after) - bytes.currentLeadMs());
@@ -164,15 +164,15 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     }
 
     /** Returns the stored value of a window; null if it is absent or expired. */
-    final byte @Nullable [] find(Ground<K, V> ground, byte[] windowKey) {
-        return spec.form().timeOf(windowKey) < layout().firstLiveMs(header(ground))
+    final byte @Nullable [] find(Binding<K, V> binding, byte[] windowKey) {
+        return spec.form().timeOf(windowKey) < layout().firstLiveMs(header(binding))
                 ? null
-                : ground.bytes().get(layout().stored(windowKey));
+                : binding.bytes().get(layout().stored(windowKey));
     }
 
     /** Narrows a time range to the part that can contain unexpired windows. */
-    final Times times(Ground<K, V> ground, long fromMs, long toMs) {
-        WindowHeader header = header(ground);
+    final Times times(Binding<K, V> binding, long fromMs, long toMs) {
+        WindowHeader header = header(binding);
         return new Times(Math.max(fromMs, layout().firstLiveMs(header)), Math.min(toMs, header.observedMs()));
     }
 
@@ -180,7 +180,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
      * Returns the key ranges for a range of times. Retained windows can be any number of segments apart, so empty segments
      * are then left out.
      */
-    final List<KeyRange> ranges(Ground<K, V> ground, Times times, Function<Times, List<KeyRange>> ofTimes) {
+    final List<KeyRange> ranges(Binding<K, V> binding, Times times, Function<Times, List<KeyRange>> ofTimes) {
         if (times.fromMs > times.toMs
                 || (times.toMs - times.fromMs) / 2 <= spec.retentionMs()
                 || layout().order() == WindowLayout.Order.BY_TIME) {
@@ -189,7 +189,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         List<KeyRange> ranges = new ArrayList<>();
         long intervalMs = layout().segmentIntervalMs();
         for (long doneMs = times.fromMs - 1; doneMs < times.toMs; ) {
-            KeyValue<Bytes, byte[]> next = ground.bytes().nearest(layout().segments(doneMs + 1, times.toMs), true);
+            KeyValue<Bytes, byte[]> next = binding.bytes().nearest(layout().segments(doneMs + 1, times.toMs), true);
             if (next == null) {
                 break;
             }
@@ -201,15 +201,15 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     }
 
     /** Opens all ranges now, so that the iterator sees the store as it is now. */
-    final List<StoreIterator> open(Ground<K, V> ground, Times times, List<KeyRange> ascending, boolean forward) {
+    final List<StoreIterator> open(Binding<K, V> binding, Times times, List<KeyRange> ascending, boolean forward) {
         List<StoreIterator> opened = new ArrayList<>(ascending.size());
         for (int index = 0; index < ascending.size(); index++) {
             KeyRange range = ascending.get(forward ? index : ascending.size() - 1 - index);
             // While a backlog is processed, a transaction spans much event time, and most searches stay within it.
             opened.add(
-                    ground.bytes() instanceof TransactionalStore store && times.fromMs > earlierWindowsMs(store)
+                    binding.bytes() instanceof TransactionalStore store && times.fromMs > earlierWindowsMs(store)
                             ? store.iterateOpen(range, forward)
-                            : ground.bytes().iterate(range, forward));
+                            : binding.bytes().iterate(range, forward));
         }
         return opened;
     }
@@ -223,9 +223,9 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         return earlierWindowsMs;
     }
 
-    final K readKey(Ground<K, V> ground, Bytes stored, byte[] value) {
+    final K readKey(Binding<K, V> binding, Bytes stored, byte[] value) {
 
-        return ground.serdes().readKey(Bytes.wrap(layout().keyOf(stored)), value, LogRecord.NO_HEADERS);
+        return binding.serdes().readKey(Bytes.wrap(layout().keyOf(stored)), value, LogRecord.NO_HEADERS);
     }
 
     /** An inclusive range of window times. */

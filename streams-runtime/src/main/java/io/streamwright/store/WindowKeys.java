@@ -68,11 +68,11 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
     }
 
     @Override
-    public Optional<KeyRange> leftBehind(TransactionalStore store) {
+    public Optional<KeyRange> expiredRange(TransactionalStore store) {
         Overlay changes = store.committing();
         Overlay.Write write = changes == null ? null : changes.find(WindowHeader.KEY);
         WindowHeader after = write == null ? null : WindowHeader.of(write.value());
-        return after == null ? Optional.empty() : leftBehind(committed(store), after);
+        return after == null ? Optional.empty() : expiredRange(committed(store), after);
     }
 
     private WindowHeader committed(TransactionalStore store) {
@@ -80,7 +80,7 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
         return header == null ? layout.fresh() : header;
     }
 
-    private Optional<KeyRange> leftBehind(WindowHeader before, WindowHeader after) {
+    private Optional<KeyRange> expiredRange(WindowHeader before, WindowHeader after) {
         long droppedMs = layout.droppedMs(after);
         return droppedMs > layout.droppedMs(before) ? Optional.of(layout.before(droppedMs)) : Optional.empty();
     }
@@ -104,7 +104,7 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
         return new StoreUpdate(
                 update.store(),
                 update.position(),
-                leftBehind(before, reached),
+                expiredRange(before, reached),
                 receiver -> restore(records, values, reached, receiver));
     }
 

@@ -24,7 +24,7 @@ final class DriverApp implements AutoCloseable {
     private static final long NEVER_MS = Long.MAX_VALUE / 2;
 
     /** Keeps a topology that feeds its own input from hanging the test. */
-    private static final int MOST_TURNS = 10_000_000;
+    private static final int MAX_STEPS = 10_000_000;
 
     /** One idle turn is not enough: a log response wakes the reader, whose next poll then returns nothing. */
     private static final int IDLE_TURNS = 2;
@@ -34,7 +34,7 @@ final class DriverApp implements AutoCloseable {
     private final DriverClock clock;
     private final FaultyLog faults = new FaultyLog();
     private final SteppedApp app;
-    private boolean byHand;
+    private boolean manualCommits;
     private boolean crashed;
     private boolean injectsFaults;
 
@@ -112,7 +112,7 @@ final class DriverApp implements AutoCloseable {
     private void startIfComplete() {
         if (topics.isComplete(log.topics())) {
             app.start();
-            commitEvery(byHand ? NEVER_MS : 0);
+            commitEvery(manualCommits ? NEVER_MS : 0);
             run();
         }
     }
@@ -149,12 +149,12 @@ final class DriverApp implements AutoCloseable {
     }
 
     void commitByHand() {
-        byHand = true;
+        manualCommits = true;
         commitEvery(NEVER_MS);
     }
 
     void commitEachRecord() {
-        byHand = false;
+        manualCommits = false;
         commitEvery(0);
         settle();
     }
@@ -168,8 +168,8 @@ final class DriverApp implements AutoCloseable {
         requireAlive();
         boolean open = true;
         for (int round = 0; open; round++) {
-            if (round == MOST_TURNS) {
-                throw new StreamsException("something is still uncommitted after " + MOST_TURNS + " commits");
+            if (round == MAX_STEPS) {
+                throw new StreamsException("something is still uncommitted after " + MAX_STEPS + " commits");
             }
             app.requestCommit();
             settle();
@@ -208,7 +208,7 @@ final class DriverApp implements AutoCloseable {
 
     private void requireAlive() {
         if (crashed) {
-            throw new IllegalStateException("the application has crashed: restart() comes first");
+            throw new IllegalStateException("the application has crashed: call restart() first");
         }
     }
 
@@ -216,7 +216,7 @@ final class DriverApp implements AutoCloseable {
     void settle() {
         if (app.isRunning()) {
             app.resume();
-            if (!byHand) {
+            if (!manualCommits) {
                 app.requestCommit();
             }
             run();
@@ -225,7 +225,7 @@ final class DriverApp implements AutoCloseable {
 
     /** Drops the records on which tasks have failed. With manual commits or injected faults they are retried instead. */
     void skipFailedRecords() {
-        if (byHand || injectsFaults || !userCodeFailed) {
+        if (manualCommits || injectsFaults || !userCodeFailed) {
             return;
         }
         userCodeFailed = false;
@@ -251,8 +251,8 @@ final class DriverApp implements AutoCloseable {
         log.step();
         int idleTurns = 0;
         for (int turn = 0; idleTurns < IDLE_TURNS; turn++) {
-            if (turn == MOST_TURNS) {
-                throw new StreamsException("the application still works after " + MOST_TURNS
+            if (turn == MAX_STEPS) {
+                throw new StreamsException("the application is not idle after " + MAX_STEPS
                         + " turns: does it write to a topic that it reads?");
             }
             idleTurns = app.step() ? 0 : idleTurns + 1;

@@ -121,7 +121,7 @@ final class DriverLog implements AutoCloseable {
         }
         Long next = writer.commit().join().nextOffsets().get(partition);
         if (next == null) {
-            throw new IllegalStateException("the log does not say where it put a record of partition " + partition);
+            throw new IllegalStateException("the log returned no offset for partition " + partition);
         }
         pipedTimestamps.put(new Place(partition, next - 1), timestamp);
     }

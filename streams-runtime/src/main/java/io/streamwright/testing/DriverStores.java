@@ -87,7 +87,7 @@ final class DriverStores {
     }
 
     /** Rejects a store whose type has a dedicated getter on the driver. */
-    static @Nullable StateStore ofNoKnownKind(@Nullable StateStore store) {
+    static @Nullable StateStore requireCustom(@Nullable StateStore store) {
         if (store instanceof TimestampedKeyValueStore) {
             throw new IllegalArgumentException("Store " + store.name()
                     + " is a timestamped key-value store and should be accessed via `getTimestampedKeyValueStore()`");

@@ -79,7 +79,7 @@ public final class FaultBuilder {
      * @throws IllegalArgumentException if {@code calls} is not positive
      */
     public FaultBuilder times(int calls) {
-        require(calls > 0, "cannot be struck " + calls + " times");
+        require(calls > 0, "cannot be triggered " + calls + " times");
         this.times = calls;
         return this;
     }

@@ -316,7 +316,7 @@ public class TopologyTestDriver implements Closeable {
      * @throws IllegalArgumentException if the store's type has a dedicated getter, or it has several partitions
      */
     public @Nullable StateStore getStateStore(String name) {
-        return DriverStores.ofNoKnownKind(stores.only(name));
+        return DriverStores.requireCustom(stores.only(name));
     }
 
     /**

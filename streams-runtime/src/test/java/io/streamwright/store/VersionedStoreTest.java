@@ -189,7 +189,7 @@ final class VersionedStoreTest {
         }
         assertThatThrownBy(() -> open(strings(StoreLocation.PERSISTENT, 100)))
                 .isInstanceOf(StoreInvariantException.class)
-                .hasMessageContaining("store was written by a program in which it was not versioned");
+                .hasMessageContaining("store was written by a topology in which it was not versioned");
     }
 
     @Test

@@ -85,7 +85,7 @@ public final class TableLookups {
         if (table instanceof TableJoin join) {
             return lookup(join.left()).joinedWith(lookup(join.right()), join.type(), joinerOf(join));
         }
-        throw new IllegalStateException("table " + table.name() + " is joined, but kept nowhere");
+        throw new IllegalStateException("table " + table.name() + " is joined, but has no store");
     }
 
     @SuppressWarnings("unchecked") // as above

@@ -161,7 +161,7 @@ public final class TableRoles {
             return table;
         }
         throw new IllegalStateException(
-                "node " + node.name() + " asks for old values of " + plan.parentNames(node) + ", which is no table");
+                "node " + node.name() + " asks for old values of " + plan.parentNames(node) + ", which is not a table");
     }
 
     /**

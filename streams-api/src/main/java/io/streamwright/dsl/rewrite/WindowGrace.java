@@ -27,7 +27,7 @@ public final class WindowGrace {
         String way = node.name() + below;
         if (node.parents().isEmpty()) {
             throw new TopologyException("Suppressed.untilWindowCloses needs a table of windows, and " + way
-                    + " has none: aggregate with windowedBy(...) first, or hold updates back with"
+                    + " has none: aggregate with windowedBy(...) first, or suppress updates with"
                     + " Suppressed.untilTimeLimit(...)");
         }
         return node.parents().stream()

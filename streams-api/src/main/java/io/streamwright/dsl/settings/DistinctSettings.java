@@ -1,5 +1,6 @@
 package io.streamwright.dsl.settings;
 
+import io.streamwright.DslStoreFormat;
 import io.streamwright.dsl.operator.distinct.Distinctness;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Materialized;
@@ -29,7 +30,7 @@ public final class DistinctSettings<I extends @Nullable Object>
         super(materialized);
         if (timeToLive != null) {
             throw new IllegalArgumentException("the store of a distinct stream cannot have a time to live ("
-                    + timeToLive + "): it forgets by its retention, set withRetention");
+                    + timeToLive + "): its records expire by retention, so set withRetention");
         }
     }
 
@@ -62,7 +63,7 @@ public final class DistinctSettings<I extends @Nullable Object>
         }
         if (keptMs <= windowMs) {
             throw new IllegalArgumentException("store " + store + ": a retention of " + keptMs
-                    + " ms forgets records while their duplicates may come, which are up to " + windowMs
+                    + " ms expires records too early for duplicates up to " + windowMs
                     + " ms apart: make it longer than that");
         }
         return Distinctness.within(windowMs, keptMs);
@@ -90,6 +91,6 @@ public final class DistinctSettings<I extends @Nullable Object>
                 false,
                 EmitStrategy.onWindowUpdate(),
                 false,
-                true);
+                DslStoreFormat.TIMESTAMPED);
     }
 }

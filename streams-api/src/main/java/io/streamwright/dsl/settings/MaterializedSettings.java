@@ -83,7 +83,7 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
         if (timeToLive != null) {
             throw new IllegalArgumentException("the global table of topic " + topic
                     + " cannot have a time to live (" + timeToLive
-                    + "): it follows its topic alone; leave the time to live out, or write deletions to the topic");
+                    + "): remove withTimeToLive, and write tombstones to the topic");
         }
     }
 
@@ -91,7 +91,7 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
         if (timeToLive != null) {
             throw new IllegalArgumentException(
                     "store " + name + " keeps versions of rows, which cannot have a time to live (" + timeToLive
-                            + "): they are forgotten by their history retention; leave the time to live out");
+                            + "): versions expire by history retention; remove withTimeToLive");
         }
     }
 
@@ -102,10 +102,9 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
         if (supplier instanceof BuiltInHeadersStore.KeyValue ours) {
             return new BuiltInHeadersStore.KeyValue(ours.store().withRowsByTime());
         }
-        throw new IllegalArgumentException(
-                "store " + supplier.name() + " has a time to live of " + timeToLive
-                        + ", but is made by " + supplier.getClass().getName()
-                        + ", which cannot find rows by time: take a plain key-value store of Stores, or leave the time to live out");
+        throw new IllegalArgumentException("store " + supplier.name() + " has a time to live of " + timeToLive
+                + ", but is made by " + supplier.getClass().getName()
+                + ", which cannot find rows by time: take a plain key-value store of Stores, or remove withTimeToLive");
     }
 
     private StoreBuilder<?> builder(

@@ -36,8 +36,8 @@ public final class RepartitionedSettings<K extends @Nullable Object, V extends @
             return OptionalInt.empty();
         }
         if (numberOfPartitions < 1) {
-            throw new TopologyException("a repartition topic is to have " + numberOfPartitions
-                    + " partitions: give at least one, or leave the number open");
+            throw new TopologyException("a repartition topic cannot have " + numberOfPartitions
+                    + " partitions: give at least one, or omit the number");
         }
         return OptionalInt.of(numberOfPartitions);
     }

@@ -136,7 +136,7 @@ final class EntryTree implements CommittedSnapshot {
         private Node current() {
             Node current = path.peek();
             if (current == null) {
-                throw new IllegalStateException("the iterator stands behind the last entry");
+                throw new IllegalStateException("the iterator is exhausted");
             }
             return current;
         }

@@ -46,7 +46,7 @@ public final class RecordKeys implements StoreKeys {
     }
 
     @Override
-    public Optional<KeyRange> leftBehind(TransactionalStore store) {
+    public Optional<KeyRange> expiredRange(TransactionalStore store) {
         return Optional.empty();
     }
 

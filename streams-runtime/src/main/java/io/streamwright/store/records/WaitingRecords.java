@@ -30,32 +30,32 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
     }
 
     @Override
-    protected TypedStore<K, V> again() {
+    protected TypedStore<K, V> unopenedCopy() {
         return new WaitingRecords<>(spec);
     }
 
-    private static RecordClock clock(Ground<?, ?> ground) {
-        RecordClock clock = RecordClock.of(ground.bytes().get(RecordClock.KEY));
+    private static RecordClock clock(Binding<?, ?> binding) {
+        RecordClock clock = RecordClock.of(binding.bytes().get(RecordClock.KEY));
         return clock == null ? RecordClock.FRESH : clock;
     }
 
     @Override
     public long streamTimeMs() {
-        return clock(ground()).streamTimeMs();
+        return clock(binding()).streamTimeMs();
     }
 
     @Override
     public void put(Record<K, V> record, Optional<RecordMetadata> origin) {
-        Ground<K, V> ground = ground();
-        byte[] key = ground.serdes().key(record.key()).get();
+        Binding<K, V> binding = binding();
+        byte[] key = binding.serdes().key(record.key()).get();
         byte[] value = Objects.requireNonNull(
-                ground.serdes().value(record.value()), () -> "serialized value of a record in store " + name());
-        RecordClock clock = clock(ground);
+                binding.serdes().value(record.value()), () -> "serialized value of a record in store " + name());
+        RecordClock clock = clock(binding);
         int sequence = clock.nextSequence();
         RecordClock next = clock.at(record.timestamp()).withSequence(sequence);
-        ground.bytes().put(RecordClock.KEY, next.toBytes());
+        binding.bytes().put(RecordClock.KEY, next.toBytes());
         BufferedUpdate waiting = new BufferedUpdate(0, cause(record, origin), null, null, value);
-        ground.bytes().put(RecordPlace.of(record.timestamp(), key, sequence), waiting.toBytes());
+        binding.bytes().put(RecordPlace.of(record.timestamp(), key, sequence), waiting.toBytes());
     }
 
     private static BufferedUpdate.Cause cause(Record<?, ?> record, Optional<RecordMetadata> origin) {
@@ -67,20 +67,20 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
 
     @Override
     public @Nullable Waited<K, V> take(long fromMs, long toMs) {
-        Ground<K, V> ground = ground();
-        KeyValue<Bytes, byte[]> first = ground.bytes().nearest(RecordPlace.between(Math.max(0, fromMs), toMs), true);
+        Binding<K, V> binding = binding();
+        KeyValue<Bytes, byte[]> first = binding.bytes().nearest(RecordPlace.between(Math.max(0, fromMs), toMs), true);
         if (first == null) {
             return null;
         }
         BufferedUpdate waiting = BufferedUpdate.of(first.value);
         BufferedUpdate.Cause cause = waiting.cause();
-        K key = ground.serdes().readKey(Bytes.wrap(RecordPlace.keyOf(first.key.get())));
+        K key = binding.serdes().readKey(Bytes.wrap(RecordPlace.keyOf(first.key.get())));
         byte[] bytes = waiting.now();
-        V value = bytes == null ? null : ground.serdes().readValue(bytes);
+        V value = bytes == null ? null : binding.serdes().readValue(bytes);
         if (value == null) {
             throw new IllegalStateException("store " + name() + " has a record without a value at " + first.key);
         }
-        ground.bytes().put(first.key, null);
+        binding.bytes().put(first.key, null);
         Optional<RecordMetadata> origin = cause.topic().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Origin(cause.topic(), cause.partition(), cause.offset()));

@@ -34,7 +34,7 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
             try (StoreIterator all = store.iterate(KeyRange.ALL, true)) {
                 if (all.isValid()) {
                     throw new StoreInvariantException(
-                            "store " + supplier.name() + " was written by a program in which it"
+                            "store " + supplier.name() + " was written by a topology in which it"
                                     + " was not versioned: give the versioned store another name, or reset the application");
                 }
             }
@@ -57,7 +57,7 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
 
     /** Returns empty, since puts remove expired versions incrementally. */
     @Override
-    public Optional<KeyRange> leftBehind(TransactionalStore store) {
+    public Optional<KeyRange> expiredRange(TransactionalStore store) {
         return Optional.empty();
     }
 

@@ -55,7 +55,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     }
 
     @Override
-    protected TypedStore<K, V> again() {
+    protected TypedStore<K, V> unopenedCopy() {
         return new VersionedStore<>(spec);
     }
 
@@ -66,32 +66,32 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
 
     @Override
     public StoredRow<K, V> row(K key) {
-        Ground<K, V> ground = ground();
-        byte[] keyBytes = keyBytes(ground, key);
+        Binding<K, V> binding = binding();
+        byte[] keyBytes = keyBytes(binding, key);
         return new VersionRow<>(
-                ground.serdes(), keyBytes, versions(ground).newest(keyBytes), PUT_RETURN_CODE_VALID_TO_UNDEFINED);
+                binding.serdes(), keyBytes, versions(binding).newest(keyBytes), PUT_RETURN_CODE_VALID_TO_UNDEFINED);
     }
 
     @Override
     public StoredRow<K, V> write(K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> previous) {
-        Ground<K, V> ground = ground();
-        byte[] keyBytes = keyBytes(ground, key);
+        Binding<K, V> binding = binding();
+        byte[] keyBytes = keyBytes(binding, key);
         checkTime(timestamp);
-        byte[] valueBytes = value == null ? null : ground.serdes().value(value);
-        long validTo = versions(ground).put(keyBytes, valueBytes, timestamp);
+        byte[] valueBytes = value == null ? null : binding.serdes().value(value);
+        long validTo = versions(binding).put(keyBytes, valueBytes, timestamp);
         if (validTo == PUT_RETURN_CODE_NOT_PUT) {
-            reportExpired(ground, timestamp);
+            reportExpired(binding, timestamp);
         }
         Version version = valueBytes == null ? null : new Version(valueBytes, timestamp, null);
-        return new VersionRow<>(ground.serdes(), keyBytes, version, validTo);
+        return new VersionRow<>(binding.serdes(), keyBytes, version, validTo);
     }
 
-    private Versions versions(Ground<K, V> ground) {
-        return new Versions(ground.bytes(), supplier);
+    private Versions versions(Binding<K, V> binding) {
+        return new Versions(binding.bytes(), supplier);
     }
 
-    private byte[] keyBytes(Ground<K, V> ground, K key) {
-        return ground.serdes().key(key).get();
+    private byte[] keyBytes(Binding<K, V> binding, K key) {
+        return binding.serdes().key(key).get();
     }
 
     private void checkTime(long timestamp) {
@@ -101,46 +101,46 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         }
     }
 
-    private void reportExpired(Ground<K, V> ground, long timestamp) {
+    private void reportExpired(Binding<K, V> binding, long timestamp) {
         LOG.debug(
-                "store={} version timestamp={} left behind: streamTime={} historyRetentionMs={}",
+                "store={} version timestamp={} expired: streamTime={} historyRetentionMs={}",
                 name(),
                 timestamp,
-                versions(ground).header().observedMs(),
+                versions(binding).header().observedMs(),
                 supplier.historyRetentionMs());
     }
 
     @Override
     public @Nullable VersionedRecord<V> delete(K key, long timestamp) {
-        Ground<K, V> ground = ground();
-        byte[] keyBytes = keyBytes(ground, key);
+        Binding<K, V> binding = binding();
+        byte[] keyBytes = keyBytes(binding, key);
         checkTime(timestamp);
-        Versions versions = versions(ground);
+        Versions versions = versions(binding);
         if (!versions.takes(timestamp)) {
-            reportExpired(ground, timestamp);
+            reportExpired(binding, timestamp);
             return null;
         }
         Version held = versions.asOf(keyBytes, timestamp);
         versions.put(keyBytes, null, timestamp);
-        return record(ground, held);
+        return record(binding, held);
     }
 
     @Override
     public @Nullable VersionedRecord<V> get(K key) {
-        Ground<K, V> ground = ground();
-        return record(ground, versions(ground).newest(keyBytes(ground, key)));
+        Binding<K, V> binding = binding();
+        return record(binding, versions(binding).newest(keyBytes(binding, key)));
     }
 
     @Override
     public @Nullable VersionedRecord<V> get(K key, long asOfTimestamp) {
-        Ground<K, V> ground = ground();
-        return record(ground, versions(ground).asOf(keyBytes(ground, key), asOfTimestamp));
+        Binding<K, V> binding = binding();
+        return record(binding, versions(binding).asOf(keyBytes(binding, key), asOfTimestamp));
     }
 
     @Override
     public VersionedRecordIterator<V> versions(K key, long fromMs, long toMs, boolean ascending) {
-        Ground<K, V> ground = ground();
-        List<Version> found = new ArrayList<>(versions(ground).between(keyBytes(ground, key), fromMs, toMs));
+        Binding<K, V> binding = binding();
+        List<Version> found = new ArrayList<>(versions(binding).between(keyBytes(binding, key), fromMs, toMs));
         if (!ascending) {
             Collections.reverse(found);
         }
@@ -153,7 +153,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
 
             @Override
             public VersionedRecord<V> next() {
-                return Objects.requireNonNull(record(ground, rest.next()), "value of a version");
+                return Objects.requireNonNull(record(binding, rest.next()), "value of a version");
             }
 
             @Override
@@ -163,8 +163,8 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         };
     }
 
-    private @Nullable VersionedRecord<V> record(Ground<K, V> ground, @Nullable Version version) {
-        V value = version == null ? null : ground.serdes().readValue(version.value());
+    private @Nullable VersionedRecord<V> record(Binding<K, V> binding, @Nullable Version version) {
+        V value = version == null ? null : binding.serdes().readValue(version.value());
         if (version == null || value == null) {
             return null;
         }

@@ -83,7 +83,7 @@ final class FollowedStore implements StoreBytes {
     /** Unsupported, since only writes need a timestamp. */
     @Override
     public long currentTimestamp() {
-        throw new UnsupportedOperationException("store " + name + " has no record in work: it is only read here");
+        throw new UnsupportedOperationException("store " + name + " has no current record: it is only read here");
     }
 
     @Override

@@ -175,7 +175,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
     /** Unsupported, since only writes need a timestamp. */
     @Override
     public long currentTimestamp() {
-        throw new UnsupportedOperationException(what() + " has no record in work: it is read by a query");
+        throw new UnsupportedOperationException(what() + " has no current record: it is read by a query");
     }
 
     @Override

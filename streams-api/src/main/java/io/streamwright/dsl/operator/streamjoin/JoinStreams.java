@@ -37,7 +37,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
     private static final Logger logger = LoggerFactory.getLogger(JoinStreams.class);
 
     private final StreamJoinWork<K, V1, V2, VOut> work;
-    private final JoinBounds reach;
+    private final JoinBounds bounds;
     private final JoinSide side;
     private final ValueJoinerWithKey<@Nullable K, @Nullable V, @Nullable VOther, VOut> joiner;
     private @Nullable Opened<K, V1, V2, VOther> opened;
@@ -48,7 +48,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
             JoinSide side,
             ValueJoinerWithKey<@Nullable K, @Nullable V, @Nullable VOther, VOut> joiner) {
         this.work = work;
-        this.reach = work.reach();
+        this.bounds = work.bounds();
         this.side = side;
         this.joiner = joiner;
     }
@@ -68,9 +68,10 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
                 context,
                 pending.name(),
                 observedMs,
-                timeMs -> Math.min(reach.firstOpenMs(JoinSide.LEFT, timeMs), reach.firstOpenMs(JoinSide.RIGHT, timeMs)),
+                timeMs ->
+                        Math.min(bounds.firstOpenMs(JoinSide.LEFT, timeMs), bounds.firstOpenMs(JoinSide.RIGHT, timeMs)),
                 this::emitUnmatched);
-        opened = new Opened<>(others, PendingRecords.open(context, pending, reach, clock));
+        opened = new Opened<>(others, PendingRecords.open(context, pending, bounds, clock));
     }
 
     private void emitUnmatched() {
@@ -83,7 +84,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
     public void process(Record<@Nullable K, Kept<V>> record) {
         K key = record.key();
         V value = record.value().value();
-        if (value == null || (key == null && !reach.keeps(side))) {
+        if (value == null || (key == null && !bounds.keeps(side))) {
             DroppedRecords.report(logger, context(), "a record that is joined with a stream needs a key and a value");
             return;
         }
@@ -98,11 +99,11 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
             emitUnmatched();
         }
         boolean isMatched = forwardMatches(record, key, value, stores);
-        if (isMatched || !reach.keeps(side)) {
+        if (isMatched || !bounds.keeps(side)) {
             return;
         }
         if (stores.pending != null
-                && reach.closeMs(side, record.timestamp())
+                && bounds.closeMs(side, record.timestamp())
                         >= stores.pending.clock().timeMs()) {
             stores.pending.add(side, key, value, record.timestamp());
         } else {
@@ -117,15 +118,15 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
     private boolean forwardMatches(
             Record<@Nullable K, Kept<V>> record, K key, V value, Opened<K, V1, V2, VOther> stores) {
         JoinSide opposite = side.opposite();
-        long fromMs = reach.fromMs(side, record.timestamp());
+        long fromMs = bounds.fromMs(side, record.timestamp());
 
         boolean isMatched = false;
         try (WindowStoreIterator<VOther> others =
-                stores.others.find(key, fromMs, reach.toMs(side, record.timestamp()))) {
+                stores.others.find(key, fromMs, bounds.toMs(side, record.timestamp()))) {
             while (others.hasNext()) {
                 KeyValue<Long, VOther> other = others.next();
                 isMatched = true;
-                if (stores.pending != null && reach.keeps(opposite)) {
+                if (stores.pending != null && bounds.keeps(opposite)) {
                     stores.pending.remove(opposite, key, other.key);
                 }
                 VOut result = joiner.apply(key, value, other.value);

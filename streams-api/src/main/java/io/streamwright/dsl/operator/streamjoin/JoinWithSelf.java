@@ -24,16 +24,16 @@ final class JoinWithSelf<K, V, VOut extends @Nullable Object>
         extends ContextualProcessor<@Nullable K, Kept<V>, @Nullable K, VOut> {
     private static final Logger logger = LoggerFactory.getLogger(JoinWithSelf.class);
 
-    private final JoinBounds reach;
+    private final JoinBounds bounds;
     private final ValueJoinerWithKey<@Nullable K, @Nullable V, @Nullable V, VOut> joiner;
     private final String storeName;
     private @Nullable KeptRecords<K, V> store;
 
     JoinWithSelf(
-            JoinBounds reach,
+            JoinBounds bounds,
             ValueJoinerWithKey<@Nullable K, @Nullable V, @Nullable V, VOut> joiner,
             String storeName) {
-        this.reach = reach;
+        this.bounds = bounds;
         this.joiner = joiner;
         this.storeName = storeName;
     }
@@ -56,7 +56,7 @@ final class JoinWithSelf<K, V, VOut extends @Nullable Object>
         Record<K, Kept<V>> keyed = record.withKey(key);
         long timestamp = record.timestamp();
         try (WindowStoreIterator<V> others =
-                records.find(key, reach.fromMs(JoinSide.LEFT, timestamp), reach.toMs(JoinSide.LEFT, timestamp))) {
+                records.find(key, bounds.fromMs(JoinSide.LEFT, timestamp), bounds.toMs(JoinSide.LEFT, timestamp))) {
             while (others.hasNext()) {
                 KeyValue<Long, V> other = others.next();
                 // Skip the record itself, which is the last one stored with its timestamp.
@@ -66,7 +66,7 @@ final class JoinWithSelf<K, V, VOut extends @Nullable Object>
             }
         }
         try (WindowStoreIterator<V> others =
-                records.find(key, reach.fromMs(JoinSide.RIGHT, timestamp), reach.toMs(JoinSide.RIGHT, timestamp))) {
+                records.find(key, bounds.fromMs(JoinSide.RIGHT, timestamp), bounds.toMs(JoinSide.RIGHT, timestamp))) {
             while (others.hasNext()) {
                 KeyValue<Long, V> other = others.next();
                 emit(keyed, other.key, joiner.apply(key, other.value, value));

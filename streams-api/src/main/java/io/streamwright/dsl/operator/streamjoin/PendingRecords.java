@@ -29,7 +29,7 @@ final class PendingRecords<K, V1, V2> {
 
     private final KeyValueStore<Bytes, byte[]> store;
     private final EarliestClose earliestClose;
-    private final JoinBounds reach;
+    private final JoinBounds bounds;
     private final OperatorClock clock;
     private final String serdeTopic;
     private final Serdes<K, V1, V2> serdes;
@@ -42,25 +42,25 @@ final class PendingRecords<K, V1, V2> {
     private PendingRecords(
             KeyValueStore<Bytes, byte[]> store,
             EarliestClose earliestClose,
-            JoinBounds reach,
+            JoinBounds bounds,
             OperatorClock clock,
             String serdeTopic,
             Serdes<K, V1, V2> serdes) {
         this.store = store;
         this.earliestClose = earliestClose;
-        this.reach = reach;
+        this.bounds = bounds;
         this.clock = clock;
         this.serdeTopic = serdeTopic;
         this.serdes = serdes;
     }
 
     static <K, V1, V2> PendingRecords<K, V1, V2> open(
-            ProcessorContext<?, ?> context, PendingStore<K, V1, V2> described, JoinBounds reach, OperatorClock clock) {
+            ProcessorContext<?, ?> context, PendingStore<K, V1, V2> described, JoinBounds bounds, OperatorClock clock) {
         KeyValueStore<Bytes, byte[]> store = context.getStateStore(described.name());
         EarliestClose earliestClose = described.closes().of(store);
         earliestClose.forget(); // an abort may have invalidated the bound
         String serdeTopic = context.applicationId() + "-" + described.name() + "-changelog";
-        return new PendingRecords<>(store, earliestClose, reach, clock, serdeTopic, Serdes.of(context, described));
+        return new PendingRecords<>(store, earliestClose, bounds, clock, serdeTopic, Serdes.of(context, described));
     }
 
     OperatorClock clock() {
@@ -73,7 +73,7 @@ final class PendingRecords<K, V1, V2> {
         byte[] bytes = serdes.values(side).serializer().serialize(serdeTopic, value);
         if (bytes != null) {
             store.put(stored, PendingValues.with(store.get(stored), side, bytes));
-            earliestClose.lower(reach.closeMs(side, timestamp));
+            earliestClose.lower(bounds.closeMs(side, timestamp));
         }
     }
 
@@ -102,9 +102,9 @@ final class PendingRecords<K, V1, V2> {
         long fromMs = Long.MAX_VALUE;
         long toMs = Long.MIN_VALUE;
         for (JoinSide side : JoinSide.values()) {
-            if (reach.keeps(side)) {
-                fromMs = Math.min(fromMs, reach.firstOpenMs(side, earliestClose.closeMs()));
-                toMs = Math.max(toMs, reach.firstOpenMs(side, streamTimeMs));
+            if (bounds.keeps(side)) {
+                fromMs = Math.min(fromMs, bounds.firstOpenMs(side, earliestClose.closeMs()));
+                toMs = Math.max(toMs, bounds.firstOpenMs(side, streamTimeMs));
             }
         }
         Bytes from = pausedAt != null && pausedTimeMs == streamTimeMs ? pausedAt : PendingKey.bound(fromMs);
@@ -112,7 +112,8 @@ final class PendingRecords<K, V1, V2> {
             while (entries.hasNext()) {
                 KeyValue<Bytes, byte[]> entry = entries.next();
                 PendingKey pending = PendingKey.of(entry.key);
-                if (reach.keeps(pending.side()) && reach.closeMs(pending.side(), pending.timestamp()) < streamTimeMs) {
+                if (bounds.keeps(pending.side())
+                        && bounds.closeMs(pending.side(), pending.timestamp()) < streamTimeMs) {
                     if (!clock.mayEmit()) {
                         pausedAt = entry.key;
                         pausedTimeMs = streamTimeMs;

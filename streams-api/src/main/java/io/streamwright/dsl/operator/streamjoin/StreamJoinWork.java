@@ -7,19 +7,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the processors of one stream-stream join. Immutable except for the shared {@link EarliestCloses}. */
 public final class StreamJoinWork<K, V1, V2, VOut extends @Nullable Object> {
-    private final JoinBounds reach;
+    private final JoinBounds bounds;
     private final ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner;
     private final String leftStore;
     private final String rightStore;
     private final @Nullable PendingStore<K, V1, V2> pending;
 
     private StreamJoinWork(
-            JoinBounds reach,
+            JoinBounds bounds,
             ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner,
             String leftStore,
             String rightStore,
             @Nullable PendingStore<K, V1, V2> pending) {
-        this.reach = reach;
+        this.bounds = bounds;
         this.joiner = joiner;
         this.leftStore = leftStore;
         this.rightStore = rightStore;
@@ -28,18 +28,18 @@ public final class StreamJoinWork<K, V1, V2, VOut extends @Nullable Object> {
 
     /** Creates a join without a store for unmatched records. */
     public static <K, V1, V2, VOut extends @Nullable Object> StreamJoinWork<K, V1, V2, VOut> of(
-            JoinBounds reach,
+            JoinBounds bounds,
             ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner,
             String leftStore,
             String rightStore) {
-        return new StreamJoinWork<>(reach, joiner, leftStore, rightStore, null);
+        return new StreamJoinWork<>(bounds, joiner, leftStore, rightStore, null);
     }
 
     /** Returns a copy that keeps unmatched records in the named store. A null serde selects the configured default. */
     public StreamJoinWork<K, V1, V2, VOut> waitingIn(
             String store, @Nullable Serde<K> keys, @Nullable Serde<V1> left, @Nullable Serde<V2> right) {
         PendingStore<K, V1, V2> waiting = new PendingStore<>(store, keys, left, right, new EarliestCloses());
-        return new StreamJoinWork<>(reach, joiner, leftStore, rightStore, waiting);
+        return new StreamJoinWork<>(bounds, joiner, leftStore, rightStore, waiting);
     }
 
     /** Returns the processor supplier of the left side. */
@@ -60,11 +60,11 @@ public final class StreamJoinWork<K, V1, V2, VOut extends @Nullable Object> {
     public ProcessorSupplier<@Nullable K, Kept<V1>, @Nullable K, VOut> self() {
         ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V1, VOut> ofOneStream =
                 (ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V1, VOut>) joiner;
-        return () -> new JoinWithSelf<>(reach, ofOneStream, leftStore);
+        return () -> new JoinWithSelf<>(bounds, ofOneStream, leftStore);
     }
 
-    JoinBounds reach() {
-        return reach;
+    JoinBounds bounds() {
+        return bounds;
     }
 
     ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner() {
