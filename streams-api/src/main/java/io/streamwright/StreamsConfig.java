@@ -472,7 +472,7 @@ public class StreamsConfig extends AbstractConfig {
 
     // ---- accepted for source compatibility with Kafka Streams
 
-    /** The class that creates Kafka clients. Has no effect. */
+    /** The {@link KafkaClientSupplier} class. */
     public static final String DEFAULT_CLIENT_SUPPLIER_CONFIG = "default.client.supplier";
 
     /** The Kafka Streams version before a rolling upgrade, one of the constants that follow. Has no effect. */
@@ -598,7 +598,7 @@ public class StreamsConfig extends AbstractConfig {
             StreamsConfigDef.documentation(CACHE_MAX_BYTES_BUFFERING_CONFIG);
 
     @Deprecated
-    public static final String DEFAULT_CLIENT_SUPPLIER_DOC = "Has no effect.";
+    public static final String DEFAULT_CLIENT_SUPPLIER_DOC = "Creates the Kafka clients.";
 
     @Deprecated
     public static final String DEFAULT_DESERIALIZATION_EXCEPTION_HANDLER_CLASS_DOC =
@@ -790,6 +790,11 @@ public class StreamsConfig extends AbstractConfig {
     /** Returns the application's id. */
     public String applicationId() {
         return getString(APPLICATION_ID_CONFIG);
+    }
+
+    /** Returns a supplier of the class in {@code default.client.supplier}, or the default one. */
+    public KafkaClientSupplier getKafkaClientSupplier() {
+        return DefaultKafkaClientSupplier.configuredIn(originals());
     }
 
     /**

@@ -167,6 +167,13 @@ final class StreamsConfigDef {
                     MEDIUM,
                     REPLICATION_FACTOR,
                     "The replication factor of internal topics."),
+            new Setting(
+                    StreamsConfig.DEFAULT_CLIENT_SUPPLIER_CONFIG,
+                    CLASS,
+                    Presence.defaultsTo(DefaultKafkaClientSupplier.class),
+                    LOW,
+                    Rule.classThatIs(KafkaClientSupplier.class),
+                    "Creates the Kafka clients."),
             Setting.ms(
                     StreamsConfig.RETRY_BACKOFF_MS_CONFIG,
                     100,

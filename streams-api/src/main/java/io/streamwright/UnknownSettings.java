@@ -13,7 +13,6 @@ final class UnknownSettings {
 
     /** Kafka Streams settings that are accepted but have no effect. */
     private static final Set<String> IGNORED = Set.of(
-            "default.client.supplier",
             "enable.transactional.statestores",
             "group.protocol",
             "processing.exception.handler.global.enabled",

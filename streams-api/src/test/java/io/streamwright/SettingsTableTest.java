@@ -19,11 +19,12 @@ final class SettingsTableTest {
             org.apache.kafka.streams.StreamsConfig.configDef().configKeys();
 
     /** Settings of features that do not exist here. */
-    private static final Set<String> LEFT_OUT = Set.of("default.client.supplier", "upgrade.from");
+    private static final Set<String> LEFT_OUT = Set.of("upgrade.from");
 
     /** Have another default here. */
     private static final Set<String> OTHER_DEFAULT = Set.of(
             "commit.interval.ms",
+            "default.client.supplier", // the same class, outside of internals
             "dsl.store.suppliers.class",
             "enable.transactional.statestores",
             "processing.guarantee",

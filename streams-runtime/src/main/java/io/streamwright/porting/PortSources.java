@@ -52,6 +52,7 @@ public final class PortSources {
             Map.entry("kstream.internals.SessionWindow", "kstream.SessionWindow"),
             Map.entry("kstream.internals.UnlimitedWindow", "kstream.UnlimitedWindow"),
             Map.entry("kstream.internals.WindowedSerializer", "kstream.WindowedSerializer"),
+            Map.entry("processor.internals.DefaultKafkaClientSupplier", "DefaultKafkaClientSupplier"),
             Map.entry("state.internals.StateStoreProvider", "state.StateStoreProvider")));
 
     private static final String API_PACKAGE =

@@ -1,6 +1,7 @@
 package io.streamwright.runtime;
 
 import io.streamwright.ClassLoading;
+import io.streamwright.KafkaClientSupplier;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsException;
@@ -112,6 +113,21 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     /** Creates an application that reads wall-clock time from {@code time}. Timeouts use the system's clock. */
     public StreamsApp(Topology topology, StreamsConfig config, Time time) {
         this(topology, config, Logs.installed(), new WallClock(time));
+    }
+
+    /** Creates an application whose Kafka clients come from a supplier. */
+    public StreamsApp(Topology topology, Properties props, KafkaClientSupplier clients) {
+        this(topology, new StreamsConfig(props), clients);
+    }
+
+    /** Creates an application whose Kafka clients come from a supplier. */
+    public StreamsApp(Topology topology, StreamsConfig config, KafkaClientSupplier clients) {
+        this(topology, config, new SuppliedClients(Logs.installed(), clients));
+    }
+
+    /** Creates an application whose Kafka clients come from a supplier, with its own wall clock. */
+    public StreamsApp(Topology topology, Properties props, KafkaClientSupplier clients, Time time) {
+        this(topology, new StreamsConfig(props), new SuppliedClients(Logs.installed(), clients), new WallClock(time));
     }
 
     private StreamsApp(Topology topology, StreamsConfig config, LogProvider logProvider, Clock clock) {

@@ -45,6 +45,8 @@ final class ArrowsTest {
     static final ArchRule kafkasClients_areSeenByOneLogOnly = noClasses()
             .that()
             .resideOutsideOfPackage("io.streamwright.log.kafka..")
+            .and()
+            .haveSimpleNameNotEndingWith("KafkaClientSupplier") // implemented and extended by users
             .should()
             .dependOnClassesThat()
             .haveNameMatching(

@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.KafkaClientSupplier;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.MemberOptions;
@@ -30,12 +31,14 @@ import org.apache.kafka.common.errors.InvalidGroupIdException;
  */
 final class GroupMemberships implements AutoCloseable {
     private final KafkaLogSettings settings;
+    private final KafkaClientSupplier clients;
     private final Admin admin;
     private final Clock clock;
     private final Map<String, Membership> taken = new ConcurrentHashMap<>();
 
-    GroupMemberships(KafkaLogSettings settings, Admin admin, Clock clock) {
+    GroupMemberships(KafkaLogSettings settings, KafkaClientSupplier clients, Admin admin, Clock clock) {
         this.settings = settings;
+        this.clients = clients;
         this.admin = admin;
         this.clock = clock;
     }
@@ -73,7 +76,7 @@ final class GroupMemberships implements AutoCloseable {
             }
             OtherMembers others = new OtherMembers(groupId, () -> membersOf(groupId), settings.sessionTimeout(), clock);
             KafkaMembership membership = KafkaMembership.join(
-                    settings, admin, options, instanceId, rebalances, others, () -> leave(groupId, entry));
+                    settings, clients, admin, options, instanceId, rebalances, others, () -> leave(groupId, entry));
             entry.membership = Optional.of(membership);
             if (!exclusive && instanceId.isPresent()) {
                 // The broker may have returned the assignment of the previous incarnation, which may have crashed

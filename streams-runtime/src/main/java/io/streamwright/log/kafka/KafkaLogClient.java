@@ -2,6 +2,8 @@ package io.streamwright.log.kafka;
 
 import io.streamwright.ClassLoading;
 import io.streamwright.ClientInstanceIds;
+import io.streamwright.DefaultKafkaClientSupplier;
+import io.streamwright.KafkaClientSupplier;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.InstanceIds;
@@ -31,8 +33,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
@@ -47,6 +47,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 final class KafkaLogClient implements LogClient {
     private final KafkaLogSettings settings;
     private final Clock clock;
+    private final KafkaClientSupplier clients;
     private final Admin admin;
     private final KafkaTopics topics;
     private final TopicLimits limits;
@@ -58,7 +59,8 @@ final class KafkaLogClient implements LogClient {
     private final AtomicInteger readersOpened = new AtomicInteger();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private KafkaLogClient(KafkaLogSettings settings, Admin admin, Clock clock) {
+    private KafkaLogClient(KafkaLogSettings settings, KafkaClientSupplier clients, Admin admin, Clock clock) {
+        this.clients = clients;
         this.settings = settings;
         this.clock = clock;
         this.admin = admin;
@@ -78,7 +80,7 @@ final class KafkaLogClient implements LogClient {
                 ends,
                 clock);
         this.limits = new TopicLimits(topics);
-        this.memberships = new GroupMemberships(settings, admin, clock);
+        this.memberships = new GroupMemberships(settings, clients, admin, clock);
 
         this.blockingCalls = new BlockingCalls(settings.clientName() + "-calls");
     }
@@ -89,7 +91,9 @@ final class KafkaLogClient implements LogClient {
      * @throws InvalidConfigurationException if an admin client setting is invalid
      */
     static KafkaLogClient open(KafkaLogSettings settings, Clock clock) {
-        return new KafkaLogClient(settings, make("the admin client", () -> Admin.create(settings.admin())), clock);
+        KafkaClientSupplier clients = DefaultKafkaClientSupplier.configuredIn(settings.config());
+        return new KafkaLogClient(
+                settings, clients, make("the admin client", () -> clients.getAdmin(settings.admin())), clock);
     }
 
     private static <T> T make(String what, Supplier<T> maker) {
@@ -126,7 +130,11 @@ final class KafkaLogClient implements LogClient {
         Map<String, Object> config = settings.reader(options, readersOpened.incrementAndGet());
         KafkaReader[] opened = new KafkaReader[1];
         KafkaReader reader = new KafkaReader(
-                make("a consumer", () -> new KafkaConsumer<byte[], byte[]>(config)),
+                make("a consumer", () -> switch (options.purpose()) {
+                    case INPUT -> clients.getConsumer(config);
+                    case RESTORE -> clients.getRestoreConsumer(config);
+                    case GLOBAL -> clients.getGlobalConsumer(config);
+                }),
                 config,
                 new DeletedTopics(admin, clock, options.purpose() == ReaderOptions.Purpose.INPUT),
                 () -> readers.remove(opened[0]));
@@ -143,7 +151,7 @@ final class KafkaLogClient implements LogClient {
                 Runtime.getRuntime().maxMemory(), options.load().writers(), partitions, limits.leastMessageBytes());
         Map<String, Object> config = settings.producer(options, sizing);
         AclFailures acls = AclFailures.of(config);
-        Producer<byte[], byte[]> producer = make("a producer", () -> new KafkaProducer<byte[], byte[]>(config));
+        Producer<byte[], byte[]> producer = make("a producer", () -> clients.getProducer(config));
         try {
             producer.initTransactions();
         } catch (RuntimeException failure) {

@@ -1,6 +1,7 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.ClassLoading;
+import io.streamwright.KafkaClientSupplier;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.kafka.access.AclFailures;
@@ -18,7 +19,6 @@ import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -66,6 +66,7 @@ final class KafkaMembership implements GroupMembership {
     private volatile boolean keepsPlace;
 
     private KafkaMembership(
+            KafkaClientSupplier clients,
             Map<String, Object> config,
             Admin admin,
             MemberOptions options,
@@ -80,7 +81,7 @@ final class KafkaMembership implements GroupMembership {
         this.onClose = onClose;
         config.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, List.of(GroupAssignor.class.getName()));
         config.put(GroupAssignor.REBALANCES, rebalances);
-        this.consumer = ClassLoading.call(() -> new KafkaConsumer<byte[], byte[]>(config));
+        this.consumer = ClassLoading.call(() -> clients.getConsumer(config));
         this.acls = AclFailures.of(config);
         this.thread = LoopThread.start(threadName, this::run);
     }
@@ -95,6 +96,7 @@ final class KafkaMembership implements GroupMembership {
      */
     static KafkaMembership join(
             KafkaLogSettings settings,
+            KafkaClientSupplier clients,
             Admin admin,
             MemberOptions options,
             Optional<String> instanceId,
@@ -102,6 +104,7 @@ final class KafkaMembership implements GroupMembership {
             OtherMembers others,
             Runnable onClose) {
         KafkaMembership membership = new KafkaMembership(
+                clients,
                 settings.member(options.groupId(), instanceId),
                 admin,
                 options,

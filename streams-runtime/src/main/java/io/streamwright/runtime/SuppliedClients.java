@@ -1,0 +1,24 @@
+package io.streamwright.runtime;
+
+import io.streamwright.KafkaClientSupplier;
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Opens logs with the client supplier that was passed to the application's constructor. */
+record SuppliedClients(LogProvider logs, KafkaClientSupplier clients) implements LogProvider {
+
+    @Override
+    public boolean accepts(String address) {
+        return logs.accepts(address);
+    }
+
+    @Override
+    public LogClient open(String address, Map<String, ?> config) {
+        Map<String, Object> settings = new HashMap<>(config);
+        settings.put(StreamsConfig.DEFAULT_CLIENT_SUPPLIER_CONFIG, clients);
+        return logs.open(address, settings);
+    }
+}
