@@ -571,6 +571,7 @@ public final class TaskTransaction {
     private void rewind(long nowMs) {
         if (state != RESTORING && stores.needsRebuild()) {
             // Custom stores cannot roll back. Opening rebuilds and restores them, with the same producer.
+            stores.rollback();
             moveTo(REINITIALIZING);
             return;
         }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Random;
 import java.util.Set;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -73,6 +74,12 @@ final class SuppliedStoresTest {
                 if (index % 47 == 46) {
                     driver.crash();
                     driver.restart();
+                }
+                if (index % 30 == 15) {
+                    driver.faults()
+                            .at(LogCall.COMMIT)
+                            .afterItTookEffect()
+                            .fail(() -> new TimeoutException("no response"));
                 }
                 if (index % 3 == 0) {
                     driver.commit();
