@@ -73,11 +73,11 @@ final class StateSerdesDifferentialTest {
     @SuppressWarnings("unchecked") // simulates user code with the wrong serde
     void serializerOfAnotherType_isRefusedWithTheRemedy() {
         StateSerdes<Object, Object> wrong = (StateSerdes<Object, Object>) (StateSerdes<?, ?>) ours;
-        assertThatThrownBy(() -> wrong.rawKey(1))
+        assertThatThrownBy(() -> wrong.rawKey(1, new RecordHeaders()))
                 .isInstanceOf(StreamsException.class)
                 .hasMessageContaining("StringSerializer")
                 .hasMessageContaining("key of type java.lang.Integer");
-        assertThatThrownBy(() -> wrong.rawValue("text"))
+        assertThatThrownBy(() -> wrong.rawValue("text", new RecordHeaders()))
                 .isInstanceOf(StreamsException.class)
                 .hasMessageContaining("LongSerializer")
                 .hasMessageContaining("value of type java.lang.String");

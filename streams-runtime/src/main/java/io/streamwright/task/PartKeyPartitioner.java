@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 record PartKeyPartitioner(PartitionKeySerializer serializer)
         implements StreamPartitioner<@Nullable Object, @Nullable Object> {
 
+    @Deprecated
     @Override
     public Optional<Set<Integer>> partitions(
             String topic, @Nullable Object key, @Nullable Object value, int numPartitions) {
