@@ -70,7 +70,7 @@ final class StateSerdesDifferentialTest {
     }
 
     @Test
-    @SuppressWarnings("unchecked") // simulates user code with the wrong serde
+    @SuppressWarnings({"unchecked", "deprecation"}) // older user code with the wrong serde
     void serializerOfAnotherType_isRefusedWithTheRemedy() {
         StateSerdes<Object, Object> wrong = (StateSerdes<Object, Object>) (StateSerdes<?, ?>) ours;
         assertThatThrownBy(() -> wrong.rawKey(1, new RecordHeaders()))

@@ -162,8 +162,8 @@ public final class SteppedApp {
     }
 
     /** Handles pending log responses without processing input. */
-    public void takeAnswers() {
-        required().worker.takeAnswers();
+    public void takeResponses() {
+        required().worker.takeResponses();
     }
 
     /** Returns the milliseconds of monotonic time until the next retry backoff ends, or 0 if there is none. */

@@ -252,7 +252,7 @@ final class Worker {
     boolean step() {
         beginClosing();
         boolean fetched = read(busy ? Duration.ZERO : untilNextDeadline());
-        busy = takeAnswers() || fetched;
+        busy = takeResponses() || fetched;
         long nowMs = nowMs();
         roundStartMs = nowMs;
         for (ScheduledTask scheduled : round) {
@@ -283,7 +283,7 @@ final class Worker {
 
     /** Keeps responses, commits and reading from waiting for the end of a long round. */
     private void betweenTurns() {
-        takeAnswers();
+        takeResponses();
         commits.commitDue(round);
         if (nowMs() - lastReadMs >= READ_INTERVAL_MS) {
             read(Duration.ZERO);
@@ -360,7 +360,7 @@ final class Worker {
     }
 
     /** Handles pending log responses and other messages, and returns whether there were any. */
-    boolean takeAnswers() {
+    boolean takeResponses() {
         return mailbox.drain(Runnable::run);
     }
 

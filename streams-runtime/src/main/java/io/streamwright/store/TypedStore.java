@@ -101,7 +101,7 @@ public abstract class TypedStore<K, V> implements StateStore {
     /** Runs a query on the current content, which inside a task includes uncommitted writes. */
     @Override
     public <R> QueryResult<R> query(Query<R> query, PositionBound positionBound, QueryConfig config) {
-        return QueryExecutor.answer(this, query, positionBound, config, status());
+        return QueryExecutor.execute(this, query, positionBound, config, status());
     }
 
     /** Returns the input offsets of the last commit. */

@@ -181,7 +181,7 @@ final class DriverApp implements AutoCloseable {
         requireAlive();
         if (app.isRunning()) {
             app.abort(new StreamsException("the test driver was told to abort"));
-            app.takeAnswers();
+            app.takeResponses();
         }
     }
 

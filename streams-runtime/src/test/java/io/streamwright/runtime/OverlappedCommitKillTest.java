@@ -67,7 +67,7 @@ class OverlappedCommitKillTest {
             app.sendCommits();
         }
         if (point == KillPoint.OUTPUT_RELEASED || point == KillPoint.REWOUND) {
-            app.stepped().takeAnswers();
+            app.stepped().takeResponses();
         }
         System.out.println("overlapped=" + overlapped);
         new CountDownLatch(1).await();

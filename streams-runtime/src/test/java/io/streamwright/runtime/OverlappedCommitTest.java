@@ -255,7 +255,7 @@ class OverlappedCommitTest {
         Fault release = faults.at(LogCall.APPEND).fail(() -> new TransactionAbortableException("injected"));
 
         app.sendCommits();
-        app.stepped().takeAnswers();
+        app.stepped().takeResponses();
         assertThat(release.fired()).isEqualTo(1);
         write("b");
         app.finish();

@@ -76,7 +76,7 @@ public final class QueryExecutor {
      * @throws InvalidStateStoreException if the store has been closed
      */
     @SuppressWarnings("unchecked") // Each handler returns the result type of its query.
-    public static <R> QueryResult<R> answer(
+    public static <R> QueryResult<R> execute(
             StateStore store, Query<R> query, PositionBound bound, QueryConfig config, StoreStatus status) {
         Position position = status.position();
         QueryResult<R> result;
@@ -99,7 +99,7 @@ public final class QueryExecutor {
 
     private static QueryResult<?> tried(QueryRunner runner, StateStore store, Query<?> query) {
         try {
-            return runner.answer(store, query);
+            return runner.execute(store, query);
         } catch (InvalidStateStoreException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -238,6 +238,6 @@ public final class QueryExecutor {
     /** Executes one type of query. */
     @FunctionalInterface
     private interface QueryRunner {
-        QueryResult<?> answer(StateStore store, Query<?> query);
+        QueryResult<?> execute(StateStore store, Query<?> query);
     }
 }

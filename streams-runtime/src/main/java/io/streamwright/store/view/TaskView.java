@@ -224,13 +224,13 @@ public final class TaskView {
             throw new IllegalArgumentException("task " + task + " has no store " + store);
         }
         StoreView taken = take(asked, stale);
-        boolean answered = false;
+        boolean succeeded = false;
         try (StoreView view = taken) {
             R value = query.apply(view);
-            answered = true;
+            succeeded = true;
             return new PositionedResult<>(value, view.consumed());
         } finally {
-            if (!answered) {
+            if (!succeeded) {
                 taken.abandon();
             }
         }

@@ -29,7 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Numbered transactions that each write a journal entry, an account in a compacted topic and a group offset. As a
- * program it commits until it is killed, printing each number, and recreates a scratch topic now and then.
+ * process it commits until it is killed, printing each number, and recreates a scratch topic now and then.
  */
 public final class Ledger {
     public static final TopicPartition JOURNAL = new TopicPartition("journal", 0);

@@ -33,7 +33,7 @@ public record AddOffsets(
         if (refused != null) {
             transaction.fail(refused);
         }
-        log.round().done(this);
+        log.groupCommit().done(this);
     }
 
     private @Nullable KafkaException add(ProtocolExecutor log) {

@@ -35,7 +35,7 @@ public record AlterTopic(
     public void execute(ProtocolExecutor log) {
         StoredTopic topic = log.state().topic(name);
         if (topic == null) {
-            log.round().reject(this, new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
+            log.groupCommit().reject(this, new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
             return;
         }
         Map<String, String> config = new HashMap<>(topic.spec().config());
@@ -50,14 +50,14 @@ public record AlterTopic(
                             topic.spec().config().keySet()));
             TopicSettings.parse(spec);
         } catch (InvalidConfigurationException invalid) {
-            log.round().reject(this, invalid);
+            log.groupCommit().reject(this, invalid);
             return;
         }
         StoredTopic altered = new StoredTopic(topic.id(), topic.uuid(), spec, topic.isConfirmed() || confirm);
         log.state().put(altered);
-        log.round().write().put(StateTable.TOPICS, name, altered.encode());
-        log.round().requireSync();
-        log.round().reply(this, () -> {
+        log.groupCommit().write().put(StateTable.TOPICS, name, altered.encode());
+        log.groupCommit().requireSync();
+        log.groupCommit().reply(this, () -> {
             log.topics().add(altered.published(log.topics().existing(name).views()));
             reply.complete(null);
         });

@@ -27,7 +27,7 @@ public record AppendBatch(WriterTransaction transaction, PartitionKey key, Recor
             // Record the failure now: the commit request may follow in this same iteration.
             transaction.fail(refused);
         }
-        log.round().done(this);
+        log.groupCommit().done(this);
     }
 
     private @Nullable KafkaException append(ProtocolExecutor log) {

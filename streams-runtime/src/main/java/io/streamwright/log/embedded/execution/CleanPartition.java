@@ -39,8 +39,8 @@ public record CleanPartition(
         public void apply(ProtocolExecutor log, PartitionId id) {
             HostedPartition partition = log.state().partition(id);
             log.change(partition, partition.state().decideTrim(startOffset), null);
-            log.round().flush();
-            log.round().dropTrimmed(partition, OptionalLong.of(sizeBytes));
+            log.groupCommit().flush();
+            log.groupCommit().dropTrimmed(partition, OptionalLong.of(sizeBytes));
         }
     }
 
@@ -50,7 +50,7 @@ public record CleanPartition(
         public void apply(ProtocolExecutor log, PartitionId id) {
             HostedPartition partition = log.state().partition(id);
             long endOffset = batches.get(batches.size() - 1).nextOffset();
-            StorageWrite write = log.round().write();
+            StorageWrite write = log.groupCommit().write();
             write.dropBatches(partition.key(), batches.get(0).baseOffset(), endOffset, replacedBytes);
             batches.forEach(batch -> write.append(partition.key(), batch));
             partition.view().evictBefore(endOffset);
@@ -59,7 +59,7 @@ public record CleanPartition(
                     .checkpoint()
                     .shrunkBy(replacedBytes
                             - batches.stream().mapToLong(RecordBatch::sizeBytes).sum()));
-            log.round().snapshot(partition); // recovery cannot replay compacted batches
+            log.groupCommit().snapshot(partition); // recovery cannot replay compacted batches
         }
     }
 
@@ -70,7 +70,7 @@ public record CleanPartition(
             HostedPartition partition = log.state().partition(id);
             partition.state().forgetAbortedBefore(checkpoint.cleanOffset());
             partition.checkpoint(checkpoint);
-            log.round().snapshot(partition);
+            log.groupCommit().snapshot(partition);
         }
     }
 
@@ -83,12 +83,12 @@ public record CleanPartition(
                 || !stored.spec().equals(topic)
                 || !partition.usage().checkpoint().equals(expected)
                 || partition.state().startOffset() != expected.droppedOffset()) {
-            log.round().reply(this, () -> reply.complete(Optional.empty()));
+            log.groupCommit().reply(this, () -> reply.complete(Optional.empty()));
             return;
         }
         step.apply(log, partition.state().id());
         CleanerCheckpoint next = partition.usage().checkpoint();
-        log.round().reply(this, () -> reply.complete(Optional.of(next)));
+        log.groupCommit().reply(this, () -> reply.complete(Optional.of(next)));
     }
 
     @Override

@@ -28,7 +28,7 @@ public record CreateTopic(TopicSpec spec, CompletableFuture<@Nullable Void> repl
     @Override
     public void execute(ProtocolExecutor log) {
         if (log.state().topic(spec.name()) != null) {
-            log.round().reject(this, new TopicExistsException("topic " + spec.name() + " exists already"));
+            log.groupCommit().reject(this, new TopicExistsException("topic " + spec.name() + " exists already"));
             return;
         }
         StoredTopic topic = new StoredTopic(log.state().nextTopicId(), Uuid.randomUuid(), spec, true);
@@ -43,9 +43,9 @@ public record CreateTopic(TopicSpec spec, CompletableFuture<@Nullable Void> repl
             log.state().add(new HostedPartition(state, view, PartitionUsage.EMPTY));
             views.add(view);
         }
-        log.round().write().put(StateTable.TOPICS, spec.name(), topic.encode());
-        log.round().requireSync();
-        log.round().reply(this, () -> {
+        log.groupCommit().write().put(StateTable.TOPICS, spec.name(), topic.encode());
+        log.groupCommit().requireSync();
+        log.groupCommit().reply(this, () -> {
             log.topics().add(topic.published(views));
             reply.complete(null);
         });

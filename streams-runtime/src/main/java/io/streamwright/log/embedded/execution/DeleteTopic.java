@@ -21,11 +21,11 @@ public record DeleteTopic(String name, CompletableFuture<@Nullable Void> reply) 
     public void execute(ProtocolExecutor log) {
         StoredTopic topic = log.state().topic(name);
         if (topic == null) {
-            log.round().reject(this, new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
+            log.groupCommit().reject(this, new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
             return;
         }
-        log.round().flush(); // batches and snapshots of this iteration would outlive the deletion
-        StorageWrite write = log.round().write();
+        log.groupCommit().flush(); // batches and snapshots of this iteration would outlive the deletion
+        StorageWrite write = log.groupCommit().write();
         for (HostedPartition partition : log.state().partitionsOf(topic)) {
             log.coordinate(
                     log.state().coordinator().decideDeleted(partition.state().id(), log.nowMs()));
@@ -42,8 +42,8 @@ public record DeleteTopic(String name, CompletableFuture<@Nullable Void> reply) 
                 StateTable.PARTITIONS,
                 NEXT_TOPIC_ID,
                 Ints.toByteArray(log.state().nextTopicId()));
-        log.round().requireSync();
-        log.round().reply(this, () -> {
+        log.groupCommit().requireSync();
+        log.groupCommit().reply(this, () -> {
             log.topics().remove(log.topics().existing(name));
             reply.complete(null);
         });

@@ -11,7 +11,7 @@ public record DescribeTransactionalId(String transactionalId, CompletableFuture<
     @Override
     public void execute(ProtocolExecutor log) {
         Optional<TransactionMetadata> metadata = log.state().coordinator().find(transactionalId);
-        log.round().reply(this, () -> reply.complete(metadata));
+        log.groupCommit().reply(this, () -> reply.complete(metadata));
     }
 
     @Override

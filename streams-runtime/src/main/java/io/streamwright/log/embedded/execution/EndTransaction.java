@@ -22,18 +22,18 @@ public record EndTransaction(WriterTransaction transaction, TransactionEnd end, 
     public void execute(ProtocolExecutor log) {
         KafkaException known = transaction.failure();
         if (end == TransactionEnd.COMMIT && known != null) {
-            log.round().reply(this, () -> reply.completeExceptionally(known));
+            log.groupCommit().reply(this, () -> reply.completeExceptionally(known));
             return;
         }
         EndOutcome outcome =
                 log.coordinate(log.state().coordinator().decideEnd(transaction.producer(), end, log.nowMs()));
-        log.round().requireSync();
+        log.groupCommit().requireSync();
         KafkaException refused = transaction.errorOf(outcome);
         if (outcome instanceof EndOutcome.Ended ended) {
             Reply success = new Reply(end, ended.next(), transaction.result());
-            log.round().reply(this, () -> reply.complete(success));
+            log.groupCommit().reply(this, () -> reply.complete(success));
         } else if (refused != null) {
-            log.round().reply(this, () -> reply.completeExceptionally(refused));
+            log.groupCommit().reply(this, () -> reply.completeExceptionally(refused));
         }
     }
 

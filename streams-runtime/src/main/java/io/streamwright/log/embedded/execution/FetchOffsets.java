@@ -25,9 +25,9 @@ public record FetchOffsets(
         FetchOutcome outcome = log.state().group(groupId).fetch(partitions);
         KafkaException refused = outcome.error(groupId);
         if (outcome instanceof FetchOutcome.Offsets found) {
-            log.round().reply(this, () -> reply.complete(found.offsets()));
+            log.groupCommit().reply(this, () -> reply.complete(found.offsets()));
         } else if (refused != null) {
-            log.round().reply(this, () -> reply.completeExceptionally(refused));
+            log.groupCommit().reply(this, () -> reply.completeExceptionally(refused));
         }
     }
 

@@ -15,15 +15,15 @@ public record JoinGroup(String groupId, CompletableFuture<GroupMember> reply) im
         // Unique, because the coordinator epoch changes whenever the log opens and the generation on every join.
         String memberId = groupId + "-" + log.state().coordinator().coordinatorEpoch() + "-" + (group.generation() + 1);
         JoinOutcome outcome = log.change(group, group.decideJoin(memberId));
-        log.round().requireSync();
+        log.groupCommit().requireSync();
         KafkaException refused = outcome.error(groupId);
         if (outcome instanceof JoinOutcome.Joined joined) {
-            log.round().reply(this, () -> {
+            log.groupCommit().reply(this, () -> {
                 log.members().add(joined.member().memberId());
                 reply.complete(joined.member());
             });
         } else if (refused != null) {
-            log.round().reply(this, () -> reply.completeExceptionally(refused));
+            log.groupCommit().reply(this, () -> reply.completeExceptionally(refused));
         }
     }
 

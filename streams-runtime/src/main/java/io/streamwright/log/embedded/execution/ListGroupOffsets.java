@@ -19,7 +19,7 @@ public record ListGroupOffsets(CompletableFuture<Map<String, Map<TopicPartition,
         Map<String, Map<TopicPartition, OffsetAndMetadata>> offsets = new HashMap<>();
         log.state().groups().forEach(group -> offsets.put(group.id().name(), Map.copyOf(group.committed())));
         offsets.values().removeIf(Map::isEmpty);
-        log.round().reply(this, () -> reply.complete(offsets));
+        log.groupCommit().reply(this, () -> reply.complete(offsets));
     }
 
     @Override

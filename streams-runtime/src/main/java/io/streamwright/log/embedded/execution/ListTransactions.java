@@ -21,7 +21,7 @@ public record ListTransactions(CompletableFuture<List<TransactionListing>> reply
         List<TransactionListing> all = log.state().coordinator().all().stream()
                 .map(metadata -> listing(metadata, log.state()))
                 .toList();
-        log.round().reply(this, () -> reply.complete(all));
+        log.groupCommit().reply(this, () -> reply.complete(all));
     }
 
     private static TransactionListing listing(TransactionMetadata metadata, LogState state) {

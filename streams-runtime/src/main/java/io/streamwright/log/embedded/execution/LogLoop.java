@@ -132,10 +132,10 @@ public final class LogLoop {
     }
 
     private void iterate(List<LogRequest> requests, long nowMs) {
-        GroupCommit round = new GroupCommit(storage, tail, faults);
+        GroupCommit groupCommit = new GroupCommit(storage, tail, faults);
         int responded = 0;
         try {
-            ProtocolExecutor executor = executor(state(nowMs), round, nowMs);
+            ProtocolExecutor executor = executor(state(nowMs), groupCommit, nowMs);
             if (housekeeping.isDue(nowMs)) {
                 housekeeping.execute(executor);
             }
@@ -143,7 +143,7 @@ public final class LogLoop {
                 request.execute(executor);
                 responded++;
             }
-            round.flush();
+            groupCommit.flush();
         } catch (RuntimeException | Error cause) {
             state = null;
             housekeeping.postpone(nowMs);
@@ -153,7 +153,7 @@ public final class LogLoop {
                     members.remove(leave.memberId());
                 }
             }
-            round.fail(failure);
+            groupCommit.fail(failure);
             requests.subList(responded, requests.size()).forEach(request -> request.fail(failure));
             if (cause instanceof Error fatal) {
                 throw fatal; // the owner closes the loop, so no client waits forever
@@ -163,8 +163,8 @@ public final class LogLoop {
         }
     }
 
-    private ProtocolExecutor executor(LogState current, GroupCommit round, long nowMs) {
-        return new ProtocolExecutor(current, round, topics, members, steps, faults, nowMs);
+    private ProtocolExecutor executor(LogState current, GroupCommit groupCommit, long nowMs) {
+        return new ProtocolExecutor(current, groupCommit, topics, members, steps, faults, nowMs);
     }
 
     private KafkaException failure(Throwable cause) {
@@ -187,16 +187,16 @@ public final class LogLoop {
             storage.recover();
         }
         LogState recovered = LogRecovery.recover(storage, topics, limits.coordinator());
-        GroupCommit round = new GroupCommit(storage, tail, faults);
-        ProtocolExecutor executor = executor(recovered, round, nowMs);
+        GroupCommit groupCommit = new GroupCommit(storage, tail, faults);
+        ProtocolExecutor executor = executor(recovered, groupCommit, nowMs);
         int epoch = executor.start();
         recovered
                 .groups()
                 .forEach(group -> group.memberId()
                         .filter(memberId -> !members.contains(memberId))
                         .ifPresent(memberId -> executor.change(group, group.decideLeave(memberId))));
-        round.requireSync();
-        round.flush();
+        groupCommit.requireSync();
+        groupCommit.flush();
         LOGGER.info(
                 "opened the log in {}: coordinator epoch {}, {} partitions",
                 storage.location(),
@@ -242,9 +242,9 @@ public final class LogLoop {
         if (present == null) {
             return;
         }
-        GroupCommit round = new GroupCommit(storage, tail, faults);
-        present.partitions().stream().filter(HostedPartition::isAheadOfSnapshot).forEach(round::snapshot);
-        round.requireSync();
-        round.flush();
+        GroupCommit groupCommit = new GroupCommit(storage, tail, faults);
+        present.partitions().stream().filter(HostedPartition::isAheadOfSnapshot).forEach(groupCommit::snapshot);
+        groupCommit.requireSync();
+        groupCommit.flush();
     }
 }

@@ -9,7 +9,7 @@ public record OpenProbe(CompletableFuture<@Nullable Void> reply) implements LogR
 
     @Override
     public void execute(ProtocolExecutor log) {
-        log.round().reply(this, () -> reply.complete(null));
+        log.groupCommit().reply(this, () -> reply.complete(null));
     }
 
     @Override

@@ -17,12 +17,12 @@ public record OpenTransactionalId(InitRequest request, CompletableFuture<Produce
             // The decision has ended the earlier owner's transaction, which is complete by now.
             outcome = decide(log);
         }
-        log.round().requireSync();
+        log.groupCommit().requireSync();
         KafkaException refused = outcome.error(request.transactionalId());
         if (outcome instanceof InitOutcome.Opened opened) {
-            log.round().reply(this, () -> reply.complete(opened.producer()));
+            log.groupCommit().reply(this, () -> reply.complete(opened.producer()));
         } else if (refused != null) {
-            log.round().reply(this, () -> reply.completeExceptionally(refused));
+            log.groupCommit().reply(this, () -> reply.completeExceptionally(refused));
         }
     }
 

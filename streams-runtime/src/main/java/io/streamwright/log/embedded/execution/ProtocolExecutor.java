@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProtocolExecutor {
     private final LogState state;
-    private final GroupCommit round;
+    private final GroupCommit groupCommit;
     private final PublishedTopics topics;
     private final Set<String> members;
     private final WriteSteps steps;
@@ -53,14 +53,14 @@ public final class ProtocolExecutor {
      */
     ProtocolExecutor(
             LogState state,
-            GroupCommit round,
+            GroupCommit groupCommit,
             PublishedTopics topics,
             Set<String> members,
             WriteSteps steps,
             FaultPoints faults,
             long nowMs) {
         this.state = state;
-        this.round = round;
+        this.groupCommit = groupCommit;
         this.topics = topics;
         this.members = members;
         this.steps = steps;
@@ -72,8 +72,8 @@ public final class ProtocolExecutor {
         return state;
     }
 
-    GroupCommit round() {
-        return round;
+    GroupCommit groupCommit() {
+        return groupCommit;
     }
 
     PublishedTopics topics() {
@@ -116,9 +116,9 @@ public final class ProtocolExecutor {
     private void apply(CoordinatorRecord record) {
         state.coordinator().apply(record);
         if (record.isTombstone()) {
-            round.write().remove(StateTable.TRANSACTIONS, record.key());
+            groupCommit.write().remove(StateTable.TRANSACTIONS, record.key());
         } else {
-            round.write().put(StateTable.TRANSACTIONS, record.key(), CoordinatorRecordCodec.encode(record));
+            groupCommit.write().put(StateTable.TRANSACTIONS, record.key(), CoordinatorRecordCodec.encode(record));
         }
     }
 
@@ -179,14 +179,14 @@ public final class ProtocolExecutor {
 
     /** Like {@link #storeStep}, for a step of a commit or abort, which must also be synced. */
     private void writeStep() {
-        round.requireSync();
+        groupCommit.requireSync();
         storeStep();
     }
 
     /** Flushes the current step if steps are written one by one, as they would be over a network. */
     private void storeStep() {
         if (steps == WriteSteps.ONE_BY_ONE) {
-            round.flush();
+            groupCommit.flush();
         }
     }
 
@@ -229,9 +229,9 @@ public final class ProtocolExecutor {
             partition.state().apply(record);
             RecordBatch batch = batchOf(record, data);
             if (batch == null) {
-                round.snapshot(partition);
+                groupCommit.snapshot(partition);
             } else {
-                round.append(partition, batch);
+                groupCommit.append(partition, batch);
             }
         }
         return decision.outcome();
@@ -278,9 +278,9 @@ public final class ProtocolExecutor {
         for (GroupRecord record : decision.records()) {
             group.apply(record);
             if (record.isTombstone()) {
-                round.write().remove(StateTable.GROUPS, record.key());
+                groupCommit.write().remove(StateTable.GROUPS, record.key());
             } else {
-                round.write().put(StateTable.GROUPS, record.key(), GroupRecordCodec.encode(record));
+                groupCommit.write().put(StateTable.GROUPS, record.key(), GroupRecordCodec.encode(record));
             }
         }
         return decision.outcome();

@@ -31,9 +31,9 @@ public record TrimPartitions(Map<PartitionKey, Long> offsets, CompletableFuture<
                 trimmed.add(partition);
             }
         });
-        log.round().flush();
-        trimmed.forEach(partition -> log.round().dropTrimmed(partition, OptionalLong.empty()));
-        log.round().reply(this, () -> reply.complete(null));
+        log.groupCommit().flush();
+        trimmed.forEach(partition -> log.groupCommit().dropTrimmed(partition, OptionalLong.empty()));
+        log.groupCommit().reply(this, () -> reply.complete(null));
     }
 
     @Override
