@@ -63,6 +63,11 @@ final class CustomStore {
         instance = built;
         phase = Phase.LOADING;
         built.init(context, built);
+        if (definition.writesChangelog() && restoreCallback == null && !context.standalone.isEmpty()) {
+            throw new ProcessorStateException("store " + definition.name() + " wraps " + context.standalone
+                    + ", which no changelog would restore:" + " give one wrapped store the name " + definition.name()
+                    + ", and add the others to the topology or disable their logging");
+        }
         phase = Phase.UNUSED;
     }
 
@@ -138,6 +143,12 @@ final class CustomStore {
         }
     }
 
+    /** Lets the store write buffered changes into the open transaction. */
+    @SuppressWarnings("deprecation") // commit() comes too late for that
+    void flush() {
+        instance().flush();
+    }
+
     /** Tells the store that all its writes are committed. */
     void committed(long position) {
         instance()
@@ -178,6 +189,9 @@ final class CustomStore {
     }
 
     private final class Context extends SuppliedStoreContext {
+        /** Wrapped stores that expect a changelog, but do not have the name that goes with it. */
+        private final List<String> standalone = new ArrayList<>();
+
         Context(File stateDir) {
             super(task, stateDir);
         }
@@ -189,6 +203,8 @@ final class CustomStore {
             } else if (builtIn.store().name().equals(definition.name())) {
                 backing.adopt(builtIn.store());
                 wrapsBuiltIn = true;
+            } else if (builtIn.store().spec().loggingEnabled()) {
+                standalone.add(builtIn.store().name());
             }
         }
 

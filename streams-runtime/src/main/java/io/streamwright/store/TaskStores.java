@@ -1,7 +1,9 @@
 package io.streamwright.store;
 
+import com.google.common.collect.Lists;
 import io.streamwright.WaitingWindows;
 import io.streamwright.errors.InvalidStateStoreException;
+import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.LastSteps;
@@ -56,6 +58,7 @@ public final class TaskStores implements AutoCloseable {
     private final List<CommittedStorage> storages = new ArrayList<>();
     private final List<SuppressionBuffer<?, ?>> buffers = new ArrayList<>();
     private final Map<String, RestoreThrough> restoredThrough = new HashMap<>();
+    private final Map<String, Runnable> feedClosers = new HashMap<>();
     private final TaskView view;
     /** Whether a sealed transaction awaits commit or rollback. */
     private boolean sealed;
@@ -235,6 +238,12 @@ public final class TaskStores implements AutoCloseable {
         restoredThrough.put(named(store).name(), through);
     }
 
+    /** Also registers how to close the restoring processor, which must not outlive the instance of a custom store. */
+    public void restoreThrough(String store, RestoreThrough through, Runnable closeFeed) {
+        restoreThrough(store, through);
+        feedClosers.put(store, closeFeed);
+    }
+
     /** Restores a store by processing changelog records. Called on the thread that owns the stores. */
     @FunctionalInterface
     public interface RestoreThrough {
@@ -248,6 +257,7 @@ public final class TaskStores implements AutoCloseable {
         clear(named(store));
         CustomStore custom = customs.get(store);
         if (custom != null) {
+            feedClosers.getOrDefault(store, () -> {}).run();
             custom.open(true);
         }
     }
@@ -363,6 +373,7 @@ public final class TaskStores implements AutoCloseable {
      */
     public void writeChanges(ChangelogWriter changelog) {
         owner.check();
+        customs.values().forEach(CustomStore::flush);
         for (OpenStore store : stores.values()) {
             store.writeChanges(changelog);
         }
@@ -433,7 +444,13 @@ public final class TaskStores implements AutoCloseable {
         stores.values().forEach(store -> store.bytes().iterators().checkForLeaks(options.taskId()));
         sealed = false;
         stores.values().forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));
-        customs.forEach((name, custom) -> custom.committed(position(name)));
+        customs.forEach((name, custom) -> {
+            custom.committed(position(name));
+            if (!bytes(name).open().isEmpty()) {
+                throw new ProcessorStateException("store " + name
+                        + " wrote changes after their transaction had committed: write buffered changes in flush()");
+            }
+        });
     }
 
     /** Discards the writes of the open and committing transactions, at a cost independent of the state size. */
@@ -459,7 +476,8 @@ public final class TaskStores implements AutoCloseable {
         List<Runnable> steps = new ArrayList<>();
         customs.values().forEach(custom -> steps.add(custom::close));
         stores.values().forEach(store -> steps.add(() -> store.bytes().close(options.taskId())));
-        storages.forEach(storage -> steps.add(storage::close));
+        // In reverse, so that the directory lock is released last.
+        Lists.reverse(storages).forEach(storage -> steps.add(storage::close));
         LastSteps.take(steps);
     }
 

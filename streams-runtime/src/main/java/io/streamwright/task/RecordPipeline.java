@@ -112,7 +112,7 @@ final class RecordPipeline implements TransactionParticipant {
                     settings.handlers(),
                     settings.defaultExtractor());
             feeds.add(feed);
-            context.stores().restoreThrough(store, fetched -> restore(feed, fetched));
+            context.stores().restoreThrough(store, fetched -> restore(feed, fetched), feed::close);
         });
         return feeds;
     }

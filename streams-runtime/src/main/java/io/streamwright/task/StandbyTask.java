@@ -49,7 +49,7 @@ public final class StandbyTask implements AutoCloseable {
                         settings.handlers(),
                         settings.defaultExtractor());
                 feeds.add(feed);
-                context.stores().restoreThrough(store, feed::processAll);
+                context.stores().restoreThrough(store, feed::processAll, feed::close);
             });
         } catch (Throwable e) {
             context.stores().close();

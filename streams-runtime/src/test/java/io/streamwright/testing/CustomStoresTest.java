@@ -2,10 +2,12 @@ package io.streamwright.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.errors.LockException;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
@@ -13,6 +15,7 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
+import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
@@ -22,17 +25,24 @@ import io.streamwright.state.QueryableStoreType;
 import io.streamwright.state.StateStoreProvider;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
+import io.streamwright.store.TaskStore;
+import io.streamwright.store.TaskStores;
+import io.streamwright.store.TaskStoresOptions;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -49,11 +59,13 @@ final class CustomStoresTest {
     private Path directory;
 
     private int commits;
+    private String wrappedName = "counts";
 
     enum Kind {
         HEAP,
         FILES,
-        WRAPPER
+        WRAPPER,
+        WRITE_BACK
     }
 
     @ParameterizedTest
@@ -159,6 +171,33 @@ final class CustomStoresTest {
         }
     }
 
+    @Test
+    void wrappedStoreOfAnotherName_isRejected() {
+        wrappedName = "inner";
+
+        assertThatThrownBy(() -> new TopologyTestDriver(topology(Kind.WRAPPER, true), settings()))
+                .hasStackTraceContaining("store counts wraps [inner]");
+    }
+
+    @Test
+    void secondOwnerOfATask_cannotClearItsStore() {
+        var options = new TaskStoresOptions(
+                new TaskId(0, 0),
+                directory,
+                List.of(new TaskStore(
+                        new Builder(Kind.FILES, true), Optional.of(new TopicPartition("changelog", 0)), true)),
+                () -> 0,
+                new MockProcessorContext<>().getStateStoreContext(),
+                0);
+        try (TaskStores active = TaskStores.open(options)) {
+            var counter = (Counter) active.store("counts");
+            counter.increment("a");
+
+            assertThatThrownBy(() -> TaskStores.open(options)).isInstanceOf(LockException.class);
+            assertThat(counter.count("a")).isEqualTo(1);
+        }
+    }
+
     private Topology topology(Kind kind, boolean logged) {
         var builder = new StreamsBuilder().addStateStore(new Builder(kind, logged));
         builder.<String, String>stream("in")
@@ -220,9 +259,8 @@ final class CustomStoresTest {
             context.register(root, (key, value) -> set(new String(key, UTF_8), value[0]));
         }
 
-        @Deprecated
         @Override
-        public void flush() {
+        public void commit(Map<TopicPartition, Long> offsets) {
             commits++;
         }
 
@@ -247,7 +285,7 @@ final class CustomStoresTest {
         }
     }
 
-    private final class OnHeap extends Counter {
+    private class OnHeap extends Counter {
         private final Map<String, Integer> counts = new ConcurrentHashMap<>();
 
         @Override
@@ -258,6 +296,23 @@ final class CustomStoresTest {
         @Override
         void set(String key, int count) {
             counts.put(key, count);
+        }
+    }
+
+    private final class WriteBack extends OnHeap {
+        private final Set<String> dirty = new HashSet<>();
+
+        @Override
+        void increment(String key) {
+            set(key, count(key) + 1);
+            dirty.add(key);
+        }
+
+        @Deprecated
+        @Override
+        public void flush() {
+            dirty.forEach(key -> context.logChange(key.getBytes(UTF_8), new byte[] {(byte) count(key)}));
+            dirty.clear();
         }
     }
 
@@ -279,7 +334,7 @@ final class CustomStoresTest {
 
     private final class Wrapper extends Counter {
         private final KeyValueStore<String, Integer> inner = Stores.keyValueStoreBuilder(
-                        Stores.persistentKeyValueStore("counts"), Serdes.String(), Serdes.Integer())
+                        Stores.persistentKeyValueStore(wrappedName), Serdes.String(), Serdes.Integer())
                 .build();
 
         @Override
@@ -323,6 +378,7 @@ final class CustomStoresTest {
                 case HEAP -> new OnHeap();
                 case FILES -> new InFiles();
                 case WRAPPER -> new Wrapper();
+                case WRITE_BACK -> new WriteBack();
             };
         }
 
