@@ -220,7 +220,7 @@ public final class PortSources {
         String text = replaceAll(WILDCARD_IMPORT, ungrouped, match -> String.join(newline, expand(match, ungrouped)));
         for (Map.Entry<String, String> moved : MOVED.entrySet()) {
             if (contains(text, "import\\s+" + Pattern.quote(KAFKA + moved.getKey()) + "\\b(?!\\.)")) {
-                text = rename(text, simpleName(moved.getKey()), simpleName(moved.getValue()));
+                text = renameImported(text, moved.getKey(), moved.getValue());
             }
         }
         if (text.contains("HandlerResponse") || !contains(text, "\\bhandleError\\s*\\(")) {
@@ -247,6 +247,15 @@ public final class PortSources {
             }
         }
         return imports;
+    }
+
+    /** Uses the qualified name if the file already has another class of the new simple name. */
+    private static String renameImported(String text, String from, String to) {
+        if (simpleName(from).equals(simpleName(to)) || !contains(text, "\\b" + simpleName(to) + "\\b")) {
+            return rename(text, simpleName(from), simpleName(to));
+        }
+        String withoutImport = text.replaceAll("import\\s+" + Pattern.quote(KAFKA + from) + "(?:;\\R?|\\R)", "");
+        return rename(withoutImport, simpleName(from), OURS + to);
     }
 
     /** Renames a class outside string literals, which may be topic names or an application id. */

@@ -73,6 +73,7 @@ final class PortSourcesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             A.java | import static @.KafkaStreams.State.*; | import static io.streamwright.runtime.StreamsApp.State.*;
+            A.java | import @.KafkaStreams;class StreamsApp { KafkaStreams s; } | class StreamsApp { io.streamwright.runtime.StreamsApp s; }
             A.java | import @.examples.Demo; | import @.examples.Demo;
             A.java | import @.test.*; TestRecord r; | import io.streamwright.testing.TestRecord; TestRecord r;
             A.java | @.kstream.internals.TimeWindow w; | io.streamwright.kstream.TimeWindow w;
