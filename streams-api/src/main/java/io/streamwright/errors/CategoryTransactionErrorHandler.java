@@ -104,10 +104,11 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
             return this;
         }
 
-        private static void checkLegal(ErrorCategory category, TransactionErrorResponse answer) {
-            if (!answer.isLegalFor(category)) {
-                throw new IllegalArgumentException(answer.action() + " is not a legal response to an error of category "
-                        + category + ". Legal responses: " + Action.legalFor(category));
+        private static void checkLegal(ErrorCategory category, TransactionErrorResponse response) {
+            if (!response.isLegalFor(category)) {
+                throw new IllegalArgumentException(
+                        response.action() + " is not a legal response to an error of category " + category
+                                + ". Legal responses: " + Action.legalFor(category));
             }
         }
 
