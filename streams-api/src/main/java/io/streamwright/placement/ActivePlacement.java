@@ -38,8 +38,8 @@ public final class ActivePlacement {
     }
 
     /**
-     * Assigns each task to the process with the smallest affinity distance. Ties are broken by load, then by the number
-     * of tasks of the same sub-topology.
+     * Assigns each task to the process that lacks the least of its state, by {@link Affinity#distance}. Ties are broken
+     * by load, then by the number of tasks of the same sub-topology.
      */
     public void place(Collection<TaskId> tasks) {
         for (TaskId task : new TreeSet<>(tasks)) {
@@ -81,7 +81,7 @@ public final class ActivePlacement {
 
     private record Move(TaskId task, ProcessId from, ProcessId to) {}
 
-    /** Returns the increase in affinity distance that a move causes. */
+    /** Returns how much more of the task's state is missing after a move than before, by {@link Affinity#distance}. */
     private long loss(Move move) {
         return affinity.distance(move.task, move.to) - affinity.distance(move.task, move.from);
     }

@@ -32,7 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class RackPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(RackPlacement.class);
 
-    /** Limits the passes over standbys with tags. They move one replica at a time, and one move can enable another. */
+    /**
+     * How often all standbys are reconsidered at most when rack-aware tags are configured. They then move one replica
+     * at a time, and one move can enable another.
+     */
     private static final int MAX_ITERATIONS = 4;
 
     private final ApplicationState application;

@@ -132,7 +132,9 @@ public final class StandbyPlacement {
         return left;
     }
 
-    /** Moves a task's standbys to the processes with the best affinity, unless that reduces the spread across tags. */
+    /**
+     * Moves a task's standbys to the processes that have most of its state, unless that reduces the spread across tags.
+     */
     private void keepNearest(TaskId task, List<String> tags) {
         List<ProcessId> placed = loads.processes().stream()
                 .filter(process -> has(process, task, AssignedTask.Type.STANDBY))

@@ -18,7 +18,10 @@ public interface DefaultSerdesAware {
      */
     void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde);
 
-    /** Returns whether the wrapped serde was not given, and no store reports that already. */
+    /**
+     * Returns whether a default serde must be configured because the user gave none. False if a store uses the same
+     * serde, so that the missing default is reported only once.
+     */
     default boolean needsDefault() {
         return false;
     }

@@ -91,7 +91,6 @@ record DescribedTopology(
         }
     }
 
-    /** A sub-topology. */
     private record Part(int id, Set<TopologyDescription.Node> nodes) implements TopologyDescription.Subtopology {
         @Override
         public String toString() {

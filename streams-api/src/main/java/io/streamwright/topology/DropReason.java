@@ -15,7 +15,7 @@ public enum DropReason {
         this.remedy = remedy;
     }
 
-    /** Returns advice for a warning. */
+    /** Returns the advice that the logged warning about such a dropped record gives to the user. */
     public String remedy() {
         return remedy;
     }

@@ -1,6 +1,9 @@
 package io.streamwright.topology;
 
-/** A window or session store whose expiry operators can delay. Owner: the worker of its task. */
+/**
+ * A window or session store that operators can ask to keep windows past its retention period. Used only on the task's
+ * worker thread.
+ */
 public interface ExpiringStore {
     /**
      * Keeps windows beyond the store's retention. Expired windows do not come back. A call replaces the holder's previous one, and the

@@ -8,7 +8,7 @@ package io.streamwright.topology;
  * in flight, and a watermark can advance it without a record. Used only on the task's worker thread.
  */
 public interface OperatorClock {
-    /** The value of a time or note that is not known. */
+    /** Stands for an unknown stream time, or for a key that has no value from {@link #setNote}. */
     long NONE = -1;
 
     /** Returns the stream time, which never decreases. */
@@ -18,9 +18,9 @@ public interface OperatorClock {
     long observe(long timestamp);
 
     /**
-     * Returns whether the current transaction has room for another due result; call it before each one. If not, the
-     * operator must stop emitting. The task then commits, and calls the operator's listener before processing more
-     * input.
+     * Returns whether the current transaction has room for another result that stream time has made due, such as a
+     * closed window; call it before each one. If not, the operator must stop emitting. The task then commits, and calls
+     * the listener passed to {@link OperatorNotes#clock} before processing more input.
      */
     boolean mayEmit();
 
@@ -30,6 +30,9 @@ public interface OperatorClock {
      */
     long note(String key);
 
-    /** Sets a number that is committed with the offsets; {@link #NONE} removes it. */
+    /**
+     * Stores a named number (a note) that is committed with the task's input offsets, and so survives a restart. {@link
+     * #NONE} removes it.
+     */
     void setNote(String key, long value);
 }

@@ -31,7 +31,7 @@ public interface OperatorNotes {
      */
     OperatorClock clock(String name, long observedMs, LongUnaryOperator earliestResult, Runnable listener);
 
-    /** Returns the time of an upstream operator's clock. */
+    /** Returns the stream time of the upstream operator that opened an {@link OperatorClock} with the given name. */
     long timeMs(String clock);
 
     /**

@@ -37,7 +37,6 @@ public record StoreNode(
                 : this;
     }
 
-    /** Returns the store's name. */
     public String name() {
         return builder.name();
     }

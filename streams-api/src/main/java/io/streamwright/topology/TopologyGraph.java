@@ -133,7 +133,10 @@ public final class TopologyGraph {
         return CallSite.ofConflict(Optional.ofNullable(first), caller.get());
     }
 
-    /** Attributes additions to an earlier DSL call, rather than to the call of {@code build()}. */
+    /**
+     * Runs {@code additions}, and records {@code site} as the origin of the nodes, stores and topics that it adds.
+     * Error messages then point to the user's DSL call rather than to {@code build()}.
+     */
     public void addFrom(Optional<CallSite> site, Runnable additions) {
         caller = () -> site;
         try {
@@ -308,7 +311,10 @@ public final class TopologyGraph {
         return wrapped;
     }
 
-    /** Checks the processor's class too, because a DSL supplier may just wrap a user's supplier. */
+    /**
+     * Returns whether a supplier creates a DSL operator rather than a user's processor. Checks the processor's class
+     * too, because a DSL supplier may just wrap a user's supplier.
+     */
     private static boolean isBuiltIn(Supplier<?> supplier) {
         return isOfDsl(supplier) && isOfDsl(supplier.get());
     }

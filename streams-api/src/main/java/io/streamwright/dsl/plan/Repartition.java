@@ -26,7 +26,7 @@ public record Repartition(
 
     /** The contents and purpose of the topic. */
     public enum Payload {
-        /** Stream records repartitioned automatically. The step may be merged with others. */
+        /** Stream records repartitioned automatically. The optimizer may merge several such topics into one. */
         STREAM,
         /** Records of a stream in a merged topic that also feeds operators which accept null keys. */
         STREAM_WITH_NULL_KEYS,

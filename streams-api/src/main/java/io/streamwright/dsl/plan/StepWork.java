@@ -5,7 +5,7 @@ import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.ProcessorSupplier;
 
-/** The processor of a step. */
+/** Supplies the processor that a {@link StreamStep} runs. */
 public sealed interface StepWork {
 
     /** A processor that may change keys. */

@@ -40,12 +40,12 @@ public record StreamJoin(
         throw new IllegalStateException("join " + name() + " of streams cannot get parents " + newParents);
     }
 
-    /** Returns a copy in which both sides share one step and one store. */
+    /** Returns a copy for a self-join, in which both sides share the left window store and the node that writes it. */
     public StreamJoin withOneStore() {
         return new StreamJoin(id, names, left, left, keepsUnmatched, work, stores);
     }
 
-    /** Returns whether one step and one store serve both sides. */
+    /** Returns whether this is a self-join whose sides share one window store. */
     public boolean hasOneStore() {
         return left == right;
     }

@@ -54,7 +54,7 @@ final class MergeRepartitions {
         return merging.result();
     }
 
-    /** Returns the candidate steps, by the id of the key-changing operator that requires them. */
+    /** Returns the repartitions that might share a topic, by the id of the key-changing operator that requires them. */
     private Map<Integer, Set<Repartition>> byChangeOfKeys() {
         Map<Integer, Set<Repartition>> result = new LinkedHashMap<>();
         for (PlanNode node : plan.nodes()) {
@@ -81,7 +81,10 @@ final class MergeRepartitions {
         return plan.node(id) instanceof StreamStep step && step.effect() == effect;
     }
 
-    /** Reassigns a key-changing operator's candidates to the last downstream merge that precedes all of them. */
+    /**
+     * Plans a key-changing operator's shared repartition topic after the last downstream {@code merge()} that precedes
+     * all of its repartitions, if there is one.
+     */
     private Map<Integer, Set<Repartition>> placeBelowMerges(Map<Integer, Set<Repartition>> byChangeOfKeys) {
         Map<Integer, Set<Repartition>> result = new LinkedHashMap<>(byChangeOfKeys);
         List<PlanNode> merges = plan.nodes().stream()
@@ -161,7 +164,10 @@ final class MergeRepartitions {
                                 parent == origin || (keepsRecords(parent) && isFedOnlyBy(origin, parent, paths)));
     }
 
-    /** Global joins count, as in Kafka Streams: existing topics hold the records from before the join. */
+    /**
+     * Returns whether a repartition may move upstream of a node. Global table joins qualify, as in Kafka Streams,
+     * because existing repartition topics hold the records from before the join.
+     */
     private boolean keepsRecords(int id) {
         return added.stream().noneMatch(step -> step.id() == id)
                 && (hasEffect(id, Effect.NONE)

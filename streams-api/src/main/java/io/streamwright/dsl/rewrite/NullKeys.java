@@ -36,7 +36,7 @@ public final class NullKeys {
                 || (node instanceof GlobalTableJoin global && global.keepsUnmatched());
     }
 
-    /** Returns whether a step lets records without a key through. */
+    /** Returns whether records with a null key are written to the repartition topic instead of being dropped. */
     public boolean passThrough(Repartition step) {
         return step.payload() == Repartition.Payload.STREAM_WITH_NULL_KEYS || leadingToJoins.contains(step.id());
     }

@@ -52,7 +52,10 @@ public final class TableRoles {
         return Optional.ofNullable(kept.get(table.id()));
     }
 
-    /** Returns the role of a table's operator. */
+    /**
+     * Returns the settings that the plan implies for a table's operator, such as its store, whether it caches updates
+     * and whether it sends old values.
+     */
     public TableRole roleOf(TableNode table) {
         Optional<Materialization> store = storeOf(table);
         return new TableRole(
@@ -151,7 +154,7 @@ public final class TableRoles {
         return result;
     }
 
-    /** Like {@link #makeBeKept}, but also hides cached updates from lookups until they are emitted. */
+    /** Like {@link #makeBeKept}, but lookups also return a row's last emitted value while a newer update is cached. */
     private void makeBeLookedUp(TableNode table) {
         lookedUp.addAll(makeBeKept(table));
     }
