@@ -15,7 +15,7 @@ public final class Causes {
         return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_DEPTH);
     }
 
-    /** Returns those of the error and its causes that have a type, outermost first. */
+    /** Returns the exceptions of the given type among the error and its causes, outermost first. */
     public static <T extends Throwable> Stream<T> of(Throwable error, Class<T> type) {
         return of(error).filter(type::isInstance).map(type::cast);
     }

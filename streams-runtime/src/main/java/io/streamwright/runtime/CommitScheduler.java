@@ -30,7 +30,10 @@ final class CommitScheduler {
     private static final int MAX_IN_FLIGHT = 16;
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** Beyond this size of store writes, a longer transaction loses more to cache misses than it saves in commits. */
+    /**
+     * Beyond this size of store writes, a longer transaction loses more time to cache misses than it saves by
+     * committing less often.
+     */
     private static final long SMALL_TRANSACTION_BYTES = 2L << 20;
 
     private final LongSupplier clockMs;

@@ -34,8 +34,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a topology's tasks for a member of the group: holds the global stores and the watermarks, and connects new tasks
- * to them and to the log. It starts no thread: {@link RunningApp} adds those, and {@link SteppedApp} steps it instead.
+ * Creates an instance's tasks and connects them to the log, the global stores and the monitor of upstream event time.
+ * It starts no thread: {@link RunningApp} adds threads, and {@link SteppedApp} runs the tasks on the test's thread.
  */
 final class Engine {
     /** How long one attempt to open a transactional id may take before it is retried. */

@@ -22,7 +22,10 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Confined to the global thread, except where noted.
  */
 final class GlobalLoop implements AutoCloseable {
-    /** The partitions of the stores that the follower does not have yet. Only the loop's thread may read their positions. */
+    /**
+     * The input partitions of each store that has not been added to the {@link ChangelogFollower} yet. Only the global
+     * thread may read the stores' positions.
+     */
     private final Map<String, List<TopicPartition>> unopened = new LinkedHashMap<>();
 
     private final GlobalTask task;

@@ -13,7 +13,8 @@ import java.util.function.IntSupplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Measures an instance's progress. Thread-safe.
+ * Computes an instance's {@link AppProgress}: record and transaction counts, input lag and whether it has caught up.
+ * Thread-safe.
  *
  * <p>All tasks must be caught up at the same moment, so the meter reads their statuses, then the end offsets, then the
  * statuses again. The instance is caught up if no status changed and no input lags.

@@ -7,9 +7,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task with its worker's accounts of turns, commits and status reports.
+ * A task with its worker's scheduling state: how far it has exceeded its time slices (turns), when its last commit
+ * started and when its status must next be published.
  *
- * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
+ * <p>Confined to the worker's thread. Times are milliseconds of a monotonic clock.
  */
 final class ScheduledTask {
     /** Limits the turns that one very slow record costs its task. */
@@ -36,7 +37,10 @@ final class ScheduledTask {
         return meter;
     }
 
-    /** Accounts for a turn in which the task did work. */
+    /**
+     * Records the duration of a time slice. The task makes up for time beyond {@link Task#TURN_MS} by skipping later
+     * slices.
+     */
     void ranFor(long elapsedMs) {
         overrunMs = Math.min(MAX_OVERRUN_MS, overrunMs + Math.max(0, elapsedMs - Task.TURN_MS));
         changed();

@@ -50,7 +50,10 @@ final class StatusBoard {
         }
     }
 
-    /** Wakes all waiting threads after a change outside the board. */
+    /**
+     * Wakes the threads in {@link #awaitChange} although no task status changed, for example after a state transition
+     * of the application.
+     */
     void signal() {
         lock.lock();
         try {

@@ -178,7 +178,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         return lifecycle.state();
     }
 
-    /** Returns whether tasks run or are about to. */
+    /** Returns whether the state is {@link State#RUNNING} or {@link State#REBALANCING}. */
     protected boolean isRunningOrRebalancing() {
         return state().isRunningOrRebalancing();
     }
@@ -432,7 +432,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
             return this == CREATED;
         }
 
-        /** Returns whether tasks run or are about to. */
+        /** Returns whether this state is {@link #RUNNING} or {@link #REBALANCING}. */
         public boolean isRunningOrRebalancing() {
             return this == RUNNING || this == REBALANCING;
         }

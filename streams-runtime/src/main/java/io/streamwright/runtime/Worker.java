@@ -42,9 +42,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a set of tasks in turn on one thread.
+ * The counterpart of a stream thread: polls the input of a set of tasks and runs them. In each round of its loop, every
+ * task gets a time slice, called a turn.
  *
- * <p>Confined to that thread, except where noted. Other threads post to its mailbox.
+ * <p>Confined to its thread, except where noted. Other threads post messages to its {@link Mailbox}.
  */
 final class Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
@@ -71,7 +72,10 @@ final class Worker {
     private final Map<TaskId, ScheduledTask> tasks = new LinkedHashMap<>();
     /** Tasks that were taken from another worker and are not ready yet. */
     private final Set<TaskId> arriving = new HashSet<>();
-    /** The recipients of outgoing tasks, in order. A task can be reassigned several times before it arrives. */
+    /**
+     * For each revoked task, the callbacks that receive it once it is closed, oldest first. There can be several,
+     * because a task can be reassigned repeatedly before it reaches this worker.
+     */
     private final Map<TaskId, Deque<Consumer<TaskSpec>>> leaving = new HashMap<>();
 
     private final CommitScheduler commits;
@@ -172,7 +176,7 @@ final class Worker {
         mailbox.post(() -> retiring = true);
     }
 
-    /** Waits until it has ended, and returns whether it has. Thread-safe. */
+    /** Waits up to the timeout for the worker to end, and returns whether it has. Thread-safe. */
     boolean awaitEnd(Duration timeout) {
         try {
             return ended.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);

@@ -190,7 +190,7 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
-    /** A concurrent close may have missed a newly added worker. */
+    /** Asks a new worker to close if the application is shutting down, since a concurrent close may have missed it. */
     private void closeIfMissed(Worker worker) {
         if (!supervisor.isActive()) {
             worker.requestClose();

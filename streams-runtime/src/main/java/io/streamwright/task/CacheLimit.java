@@ -20,7 +20,10 @@ final class CacheLimit {
         restart(commitIntervalMs);
     }
 
-    /** Forgets the measurements. A long interval asks for few updates, so it gets no probe; nor does 0 need one. */
+    /**
+     * Resets the limit. With a short commit interval, a small first flush measures the cost of an update. That flush is
+     * omitted for a long interval, which asks for few updates, and for 0, which needs none.
+     */
     void restart(long commitIntervalMs) {
         boolean probes = commitIntervalMs > 0 && commitIntervalMs <= Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS;
         maxUpdates = probes ? PROBE_UPDATES : Long.MAX_VALUE;
@@ -30,7 +33,10 @@ final class CacheLimit {
         return maxUpdates;
     }
 
-    /** A flush within the budget never lowers the limit: the time of a small one is mostly overhead. */
+    /**
+     * Adjusts the limit to the duration of a flush. One that finished in time never lowers it, since a small flush is
+     * mostly overhead.
+     */
     void flushed(long updates, long elapsedMs) {
         if (updates > 0) {
             long fitting = Math.max(1, updates * budgetMs / Math.max(1, elapsedMs));

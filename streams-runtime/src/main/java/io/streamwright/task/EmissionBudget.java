@@ -4,9 +4,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the due results that operators emit for one input record or commit. The rest follows in later transactions.
+ * Limits how many results, such as closed windows, operators emit for one input record or commit. The rest is emitted
+ * in later transactions.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class EmissionBudget {
     private static final int MAX_RESULTS = 10_000;

@@ -71,7 +71,7 @@ public final class TaskTransaction {
     /** When the last commit or abort was sent to the log. */
     private long calledAtMs;
 
-    /** When the work that is not sealed yet started; {@link #NEVER} if there is none. */
+    /** When the work for the next commit started, not counting a commit in flight; {@link #NEVER} if there is none. */
     private long workSinceMs = NEVER;
 
     /** The end of the backoff after the last error. */
@@ -164,10 +164,11 @@ public final class TaskTransaction {
     }
 
     /**
-     * Makes the move that is due, and returns whether there was one.
+     * Continues opening or restoring, retries a call after its backoff, or handles a response timeout. Returns whether
+     * any of these was due.
      *
      * @throws TransactionFailedException if the error handler stops the task
-     * @throws RuntimeException from the participant, when it rewinds or releases its output
+     * @throws RuntimeException from the task, when it returns to its last commit or appends its buffered output
      */
     public boolean step(long nowMs) {
         if (nowMs < nextStepMs()) {
@@ -241,7 +242,8 @@ public final class TaskTransaction {
     }
 
     /**
-     * Seals the open transaction and starts its commit. Does nothing if none is open.
+     * Flushes cached updates, writes changelog records and input offsets, and starts the commit. Later work belongs to
+     * the next transaction. Does nothing if no transaction is open.
      *
      * @throws LogCallFailedException if the log refused a write: call {@link #failed}
      * @throws RuntimeException from an operator that emits on commit: call {@link #abort}

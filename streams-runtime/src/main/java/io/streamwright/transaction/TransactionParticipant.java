@@ -47,7 +47,10 @@ public interface TransactionParticipant {
      */
     void sealed(Map<TopicPartition, Long> offsets);
 
-    /** The sealed transaction is committed: a rewind now returns to its end. */
+    /**
+     * Called when the commit announced by {@link #sealed} has succeeded. Later rollbacks return the task to this
+     * commit.
+     */
     void committed();
 
     /** A transaction has begun on the log: appends any output that was held for it. */

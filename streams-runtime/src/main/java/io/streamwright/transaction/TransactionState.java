@@ -4,7 +4,10 @@ package io.streamwright.transaction;
 enum TransactionState {
     /** The transactional id must be opened: at start, and after the producer failed. Ends after a backoff. */
     REINITIALIZING,
-    /** The log is opening the id, which decides its last transaction. Ends with the committed offsets. */
+    /**
+     * The producer is initializing, which fences earlier producers and completes or aborts their last transaction. Ends
+     * when the committed offsets have been read.
+     */
     OPENING,
     /** The stores read their changelogs. Ends when they have caught up. */
     RESTORING,
@@ -12,7 +15,7 @@ enum TransactionState {
     REWINDING,
     /** All work is committed. Ends with the next record or punctuation. */
     IDLE,
-    /** Output goes to the log and store writes to an overlay. Ends with a commit or an abort. */
+    /** Output goes to the log, and store writes are buffered as uncommitted. Ends with a commit or an abort. */
     OPEN,
     /** A commit is in flight, and the next transaction may run in memory. Ends with the response or its timeout. */
     COMMITTING,

@@ -77,7 +77,10 @@ record DeclaredStore(
                 spec.match(new Shapes(content.windows())), topic, topicId, deploymentTopicId, inputs, sources, false);
     }
 
-    /** These texts are stored and compared, so their wording must not change. */
+    /**
+     * Describes a store's kind and windows. The texts are stored and compared at later starts, so their wording must
+     * not change.
+     */
     private record Shapes(Optional<String> windows) implements StoreSpec.Cases<String> {
         @Override
         public <K, V> String keyValue(KeyValueStoreSpec<K, V> spec) {

@@ -31,10 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares a topology with the application's deployment record, which it keeps up to date.
+ * Refuses to start a topology whose stores are incompatible with the state that earlier runs of the application left.
+ * It compares the stores with their descriptions in the {@link DeploymentTopic}, which it keeps up to date.
  *
- * <p>{@link #verify} runs before internal topics are created, so a refused deployment changes nothing. {@link #record} runs when the
- * group has admitted the instance and before its tasks open, so the record covers all state that is ever written.
+ * <p>{@link #verify} runs before internal topics are created, so a refused start changes nothing. {@link #record} runs
+ * when the group has admitted the instance and before its tasks open, so the descriptions cover all state that is ever
+ * written.
  *
  * <p>Thread-safe: one lock.
  */
@@ -192,7 +194,10 @@ public final class DeploymentCheck {
         unused.forEach(name -> report.orphaned("topic " + name));
     }
 
-    /** An existing changelog keeps its settings when the retention of its store grows. */
+    /**
+     * Warns if a changelog's retention is shorter than its store's. An existing topic keeps its settings when the
+     * store's retention grows.
+     */
     private void checkRetention(DeclaredStore store, DeploymentReport report) {
         OptionalLong neededMs = store.spec().retentionMs();
         if (neededMs.isEmpty() || store.topic().isEmpty()) {

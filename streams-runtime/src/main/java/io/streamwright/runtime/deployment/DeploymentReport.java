@@ -8,9 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The findings of a deployment check. Each names a store or an internal topic.
+ * Lists the stores and internal topics that are kept, new, orphaned or incompatible, compared with the application's
+ * earlier runs.
  *
- * <p>Owner: the checking thread.
+ * <p>Confined to the thread that runs the {@link DeploymentCheck}.
  */
 public final class DeploymentReport {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentReport.class);

@@ -118,7 +118,10 @@ final class StoreCompatibility {
                 && topics.startOffsets(partitionsOf(source)).values().stream().allMatch(offset -> offset == 0);
     }
 
-    /** Tasks commit their stream time as offset metadata, here and in Kafka Streams. Tools that reset offsets commit none. */
+    /**
+     * Returns whether a task, rather than a reset tool, committed a positive offset for one of the topics. Tasks commit
+     * their stream time as offset metadata, here and in Kafka Streams; tools commit no metadata.
+     */
     private boolean hasProcessed(Set<String> sources) {
         return Maps.filterKeys(topics.lastCommittedOffsets(applicationId), input -> sources.contains(input.topic()))
                 .values()
