@@ -162,7 +162,10 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         return stores;
     }
 
-    /** Returns a store for the follower of its topic. Call it once, before the first step. */
+    /**
+     * Returns the adapter through which fetched records are applied to a global store, which is emptied if it has no
+     * saved offset. Call it once per store, before the first {@link #step}.
+     */
     public Replica replica(String store, List<TopicPartition> partitions) {
         owner.check();
         boolean hasPosition = false;
@@ -181,7 +184,10 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         return store + " " + partition;
     }
 
-    /** Positions go first: after a crash in between, the store has none and is emptied again. */
+    /**
+     * Deletes a store's saved offsets and then its entries. After a crash in between, it has no offsets and is emptied
+     * again.
+     */
     private void empty(String store) {
         forgetPositions(store);
         context.stores().reset(store);

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node of a task's running graph.
+ * A source, processor or sink as it runs in one task, with the children to which it forwards records.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 abstract class GraphNode {
     private final String name;

@@ -116,7 +116,7 @@ final class Punctuations {
         }
     }
 
-    /** Makes the sealed due times the ones that a rewind returns to. */
+    /** Makes the due times recorded by {@link #seal} the ones that apply after a rollback. */
     void commit() {
         committedDueTimes = sealedDueTimes;
     }

@@ -285,7 +285,10 @@ final class RecordPipeline implements TransactionParticipant {
         }
     }
 
-    /** Runs before the downstream clocks advance, so that the records which a processor releases are not late there. */
+    /**
+     * Runs one processor's due stream-time punctuations during a commit. Event time advances downstream only
+     * afterwards, so the records that they forward are not late there.
+     */
     private void punctuateInPass(String processor, long streamTime) {
         if (context.punctuations().isStreamTimeDue(streamTime)) {
             context.time().punctuatingAt(streamTime);

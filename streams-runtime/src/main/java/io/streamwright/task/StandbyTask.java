@@ -66,7 +66,7 @@ public final class StandbyTask implements AutoCloseable {
         return replicas;
     }
 
-    /** Returns the sum of their changelog positions. */
+    /** Returns the sum of the changelog positions of the task's stores. */
     public long positions() {
         return replicas.stream()
                 .mapToLong(store -> context.stores().position(store.name()))

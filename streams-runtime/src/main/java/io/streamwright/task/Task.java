@@ -51,10 +51,13 @@ import org.slf4j.LoggerFactory;
  * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
  */
 public final class Task {
-    /** The time after which a step takes no further record. */
+    /** A task's time slice on its worker: after this time, {@link #step} starts no further record. */
     public static final long TURN_MS = 5;
 
-    /** A longer commit interval is taken as a request for fewer updates, so nothing is emitted early without need. */
+    /**
+     * The longest commit interval at which tasks commit or flush caches earlier than necessary. A longer interval is
+     * taken as a request for fewer table updates.
+     */
     public static final long MAX_INTERVAL_FOR_EARLY_OUTPUT_MS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(Task.class);
@@ -579,7 +582,10 @@ public final class Task {
 
     private record DeferredError(Throwable error, String where) {}
 
-    /** A failure whose dead letters are written once the task's commit count exceeds {@code commitsBefore}. */
+    /**
+     * A failure with dead letters to write. They are known to be committed once the task's commit count exceeds {@code
+     * commitsBefore}.
+     */
     private record DeadLetters(TaskFailure failure, long commitsBefore) {
         TaskFailure notWritten(Throwable cause) {
             failure.addSuppressed(new IllegalStateException(

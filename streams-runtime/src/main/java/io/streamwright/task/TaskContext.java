@@ -117,7 +117,10 @@ final class TaskContext {
         return clocks;
     }
 
-    /** Global stores have no stream time, and repartitioned records were checked at their source. */
+    /**
+     * Creates a source's check for timestamps far in the future. Global stores are exempt because they have no stream
+     * time, and repartition topics because their records were checked upstream.
+     */
     FutureTimestamps futureTimestamps(SourceNode source) {
         boolean exempt = environment.taskId().equals(TaskEnvironment.GLOBAL)
                 || source.topics().stream().anyMatch(TopicRef::internal);

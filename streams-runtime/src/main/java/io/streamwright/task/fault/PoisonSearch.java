@@ -100,7 +100,7 @@ public final class PoisonSearch {
         sealed = taken;
     }
 
-    /** The sealed transaction is committed. */
+    /** Excludes the records that were just committed from the search, and resets the abort count. */
     public void committed() {
         abortsInARow = 0;
         rejectionsAlone = 0;

@@ -290,7 +290,10 @@ public final class RecordFaults {
         return fault;
     }
 
-    /** One overrun may be a pause of the JVM. A second one, for the same record or before a commit, fails the task. */
+    /**
+     * Fails the task if a handler outlasts the transaction timeout twice, for the same record or without a commit in
+     * between. The first time is only logged, since it may be a JVM pause.
+     */
     private void checkDuration(FaultKind kind, FaultContext at, Exception error, long elapsedMs) {
         if (elapsedMs < transactionTimeoutMs) {
             return;

@@ -25,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Owner: the task. All of its state commits with the offsets.
  */
 public final class EventTime {
-    /** How often a task with watermarks must look for a new sample. */
+    /** How often a task with watermarks must check the {@link UpstreamMonitor} for new progress of upstream tasks. */
     public static final long POLL_INTERVAL_MS = UpstreamMonitor.SAMPLE_INTERVAL_MS / 2;
 
     private static final String STREAM_TIME = "stream-time";
@@ -86,7 +86,10 @@ public final class EventTime {
                 (topic, output) -> layout.flow(task).sinksOf(topic).forEach(sink -> action.accept(sink, output)));
     }
 
-    /** Returns to a commit. The queues must be there already. */
+    /**
+     * Resets stream time, watermarks and operator clocks to their committed values. The input queues must have been
+     * reset first.
+     */
     public void rewind(SavedTimes saved) {
         followLayout(saved);
         clocks.rewind(saved);
@@ -128,7 +131,7 @@ public final class EventTime {
         return mayBeThrottled || inputs.needsSamples();
     }
 
-    /** Takes in new upstream tasks and the latest sample. */
+    /** Updates the pending watermarks from the latest known progress of upstream tasks, including newly added tasks. */
     public void poll(long nowMs) {
         if (monitor.layout() != layout) {
             SavedTimes current = new SavedTimes();
@@ -142,12 +145,18 @@ public final class EventTime {
         }
     }
 
-    /** Returns whether input must wait for a paused emission or for slower tasks. */
+    /**
+     * Returns whether the task must take no input, because an operator still has results to emit or the task is too far
+     * ahead of the other writers of its repartition topic.
+     */
     public boolean blocksInput() {
         return clocks.isPaused() || sample.throttled().contains(task);
     }
 
-    /** Returns whether time needs a transaction even without input. */
+    /**
+     * Returns whether a transaction is needed even without input: to emit remaining results, run a punctuation, or
+     * commit a new watermark or offset.
+     */
     public boolean hasWork(long nowMs) {
         return clocks.isPaused()
                 || punctuationOwed
@@ -261,7 +270,10 @@ public final class EventTime {
         return !clocks.isPaused() && !punctuationOwed && inputs.isSettled();
     }
 
-    /** Returns the version of the last sample; {@link Long#MAX_VALUE} if the task has no watermarks. */
+    /**
+     * Returns the version of the last {@link UpstreamSample} that the task has seen; {@link Long#MAX_VALUE} if it has
+     * no watermarks.
+     */
     public long sampleVersion() {
         return inputs.hasWatermarks() ? sample.version() : Long.MAX_VALUE;
     }

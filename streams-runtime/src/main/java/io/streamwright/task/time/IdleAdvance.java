@@ -12,7 +12,7 @@ import io.streamwright.task.input.SavedTimes;
  * <p>Owner: the task.
  */
 final class IdleAdvance {
-    /** Each step costs a commit. */
+    /** How often an idle partition's time advances. Each advance costs a commit. */
     private static final long STEP_MS = 1_000;
 
     private final InputQueue queue;

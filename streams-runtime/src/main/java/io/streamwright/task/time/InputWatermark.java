@@ -14,13 +14,13 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * The watermark of one partition of a repartition topic: the progress of its slowest writer.
+ * The watermark of one partition of a repartition topic: the event time up to which all upstream tasks have written it.
  *
- * <p>A watermark applies once the task has consumed the end offset of its sample. An idle writer counts as having
- * reached the time that the task's inputs had one idle time before. That is kept for each input by itself, so that an
- * input with unrelated timestamps, such as a table, cannot lift the limit of this one.
+ * <p>A watermark applies once the task has consumed up to the end offset that was read with it. An idle upstream task
+ * counts as having reached the time that this task's inputs had {@link TimeSettings#idleMs} earlier. That time is kept
+ * per input, so that an input with unrelated timestamps, such as a table, cannot raise this partition's watermark.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class InputWatermark {
     /** Beyond this size the newest entry is replaced, which only delays it. */

@@ -19,13 +19,13 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clocks of a task's operators.
+ * Tracks event time separately for the operators of a task, which use it to close windows and expire state.
  *
- * <p>All clocks and store expiry are frozen while an emission is paused. Otherwise the record that caused the emission
- * would overtake the remaining results and make them late downstream. They are also frozen during a pass, in which each
- * clock advances only after the operators before it have emitted.
+ * <p>Clocks and store expiry stand still while an operator has postponed due results to a later transaction. Otherwise
+ * the record that made them due would overtake them and make them late downstream. Records do not advance the clocks
+ * during {@link #pass} either, where each clock advances only after the operators upstream have emitted.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class OperatorClocks {
     private static final long FROZEN_LEAD_MS = Long.MAX_VALUE;
@@ -40,7 +40,10 @@ public final class OperatorClocks {
     private boolean paused;
     private boolean inPass;
 
-    /** Whether the current or next pass only continues an emission. No other may start before that one is complete. */
+    /**
+     * Whether the current or next {@link #pass} only emits postponed results. No clock advances until all of them are
+     * emitted.
+     */
     private boolean resuming;
 
     /** Creates clocks that follow the records and never pause, as those of standby and global stores do. */
@@ -48,7 +51,9 @@ public final class OperatorClocks {
         subTopology.nodes().forEach(node -> nodes.put(node.name(), new Node(node)));
     }
 
-    /** Pauses an emission when the budget refuses its next result. */
+    /**
+     * Sets the check that is called before each due result. If it returns false, the remaining results are postponed.
+     */
     public void limitEmissions(BooleanSupplier takesResult) {
         budget = takesResult;
     }
@@ -72,7 +77,10 @@ public final class OperatorClocks {
         return saved.get(PAUSED) != SavedTimes.NONE;
     }
 
-    /** Runs a pass, which calls {@link Node#advance} for each node, parents first. It also punctuates the user's processors. */
+    /**
+     * Advances event time through the topology during a commit, and runs the due punctuations of user processors.
+     * {@code visitNodes} must call {@link Node#advance} for each node, parents first.
+     */
     void pass(Runnable visitNodes, Consumer<String> punctuateNode) {
         punctuator = punctuateNode;
         paused = false;
@@ -94,7 +102,7 @@ public final class OperatorClocks {
         clocks.values().forEach(clock -> clock.save(saved));
     }
 
-    /** Returns to a commit. The operators open their clocks again. */
+    /** Discards the clocks after a rollback. The recreated operators reopen them at their committed times. */
     void rewind(SavedTimes saved) {
         committed = saved;
         paused = isPaused(saved);
@@ -166,7 +174,10 @@ public final class OperatorClocks {
             return clock;
         }
 
-        /** During a pass, advances the node's clocks and lets its operator emit. Otherwise does nothing. */
+        /**
+         * Advances the node's clocks and lets its operator emit the results that are due. Does nothing outside {@link
+         * OperatorClocks#pass}.
+         */
         public void advance() {
             if (!inPass || paused || parents.isEmpty()) {
                 return;

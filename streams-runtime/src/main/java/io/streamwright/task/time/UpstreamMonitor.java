@@ -43,7 +43,10 @@ public final class UpstreamMonitor {
     /** The records that all writers of a topic together may be ahead, if its readers buffer them in memory. */
     private static final long MAX_RECORDS_AHEAD = 200_000;
 
-    /** The unread offsets of such a topic. A restarted reader has to buffer them all before its first watermark. */
+    /**
+     * The unread offsets of a repartition topic above which its writers pause, if its readers buffer records in memory.
+     * A restarted reader has to buffer them all before its first watermark.
+     */
     private static final long MAX_BACKLOG = 500_000;
 
     private final Blueprint topology;
@@ -100,9 +103,9 @@ public final class UpstreamMonitor {
     }
 
     /**
-     * Returns the latest sample without waiting, and starts the next one if it is due.
+     * Returns the last known progress of upstream tasks without waiting, and starts reading it again if that is due.
      *
-     * @throws StreamsException if sampling failed with an error that is not retriable
+     * @throws StreamsException if reading failed with an error that is not retriable
      */
     UpstreamSample latest(long nowMs) {
         wanted = true;
@@ -135,7 +138,10 @@ public final class UpstreamMonitor {
         }
     }
 
-    /** Takes a sample on the calling thread and returns its version; 0 if no task has ever asked for one. */
+    /**
+     * Reads the progress of upstream tasks on the calling thread and returns its version; 0 if no task has ever asked
+     * for it.
+     */
     public synchronized long refresh() {
         if (!wanted) {
             return 0;

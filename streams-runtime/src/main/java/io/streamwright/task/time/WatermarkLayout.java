@@ -22,7 +22,7 @@ final class WatermarkLayout {
     private final ListMultimap<String, Writer> writers = ArrayListMultimap.create();
     private final ListMultimap<String, TaskSpec> readers = ArrayListMultimap.create();
 
-    /** The topics behind which time matters, upstream first. */
+    /** The repartition topics with a time-dependent operator downstream, in upstream-first order. */
     private final Set<String> tracked = new LinkedHashSet<>();
 
     private final Set<String> watermarked = new HashSet<>();
@@ -99,12 +99,15 @@ final class WatermarkLayout {
         return writers.get(topic);
     }
 
-    /** Returns the partitions whose offsets a sample needs. */
+    /** Returns the partitions whose committed and end offsets the {@link UpstreamMonitor} must read. */
     Set<TopicPartition> partitions() {
         return partitions;
     }
 
-    /** A task with several outputs or a repartitioned input is never throttled: the slowest writer might wait for it. */
+    /**
+     * Returns whether a task may be paused for running ahead of the topic's other writers. One with several repartition
+     * outputs or a repartitioned input may not, since the slowest writer might be waiting for it.
+     */
     boolean mayThrottle(Writer writer) {
         return hasWatermark(writer.topic)
                 && flow(writer.task).outputTopics().size() == 1

@@ -14,12 +14,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one upstream task from sample to sample, to tell whether it is idle or far ahead.
+ * Compares successive readings of one upstream task's committed offsets, to tell whether it is idle or far ahead of the
+ * other writers of its repartition topic.
  *
- * <p>Idleness is proven from offsets, never from silence, so a task that is down, restoring or failing holds time back
- * for as long as it has unread input.
+ * <p>A lack of output alone does not make a task idle. One that is down, restoring or failing keeps the watermark from
+ * advancing for as long as it has unread input.
  *
- * <p>Owner: the thread that takes a sample.
+ * <p>Guarded by the lock of the {@link UpstreamMonitor}.
  */
 final class WriterTracker {
     private static final int MAX_HISTORY = 1_024;
@@ -108,7 +109,10 @@ final class WriterTracker {
         return new Target(sourcesAtMs, endOffsets, watermarkMs);
     }
 
-    /** A busy task never reaches the current end offsets, so a target stays until it is reached. */
+    /**
+     * Updates the time at which the task was last caught up. A busy task never reaches the current end offsets, so
+     * earlier ones remain its target until it reaches them.
+     */
     private void pursue(Target newest, Map<TopicPartition, OffsetAndMetadata> positions) {
         if (target == null) {
             target = newest;
@@ -144,6 +148,9 @@ final class WriterTracker {
         return progress.records() - recordsByWatermark.firstEntry().getValue();
     }
 
-    /** The offsets and watermark that cover all source records of a sample time. */
+    /**
+     * The end offsets and watermark that a task must reach to have processed all source records that existed at {@code
+     * sourcesAtMs}.
+     */
     private record Target(long sourcesAtMs, Map<TopicPartition, Long> endOffsets, long watermarkMs) {}
 }
