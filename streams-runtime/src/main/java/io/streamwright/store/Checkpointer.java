@@ -70,7 +70,10 @@ final class Checkpointer {
         written(updates);
     }
 
-    /** Adds the checkpoint to updates that do not prove the store to be up to date. */
+    /**
+     * Attaches the current checkpoint without renewing its time, for updates that do not prove the store to be up to
+     * date.
+     */
     List<StoreUpdate> carry(List<StoreUpdate> updates) {
         Checkpoint known = current;
         return known == null ? updates : attach(updates, position -> known.withPartitionTime(sealedPartitionTime));

@@ -87,7 +87,7 @@ final class CustomStore {
         return Objects.requireNonNull(instance);
     }
 
-    /** Returns the instance for a caller that may write to it. */
+    /** Returns the user's store for a caller that may write to it, so that the next abort recreates the store. */
     StateStore use() {
         if (phase == Phase.UNUSED) {
             phase = Phase.IN_USE;

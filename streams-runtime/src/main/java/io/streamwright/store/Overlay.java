@@ -100,7 +100,7 @@ public final class Overlay implements StoreUpdate.Changes {
         return value == null ? 0 : value.length;
     }
 
-    /** Refuses writes from now on: they would miss the changelog. */
+    /** Marks the writes as sent to the changelog. The store then rejects further writes, which would not be logged. */
     void freeze() {
         frozen = true;
     }

@@ -29,7 +29,10 @@ public final class RestoreProcess implements AutoCloseable {
                 stores.options().clock());
     }
 
-    /** Opens a reader for stores that have no open transaction. The first step looks up the end offsets. */
+    /**
+     * Opens a changelog reader for stores that have no open transaction. The first {@link #step} looks up the end
+     * offsets.
+     */
     public static RestoreProcess start(LogClient log, TaskStores stores, RestoreProgress progress) {
         RestoreProcess process = new RestoreProcess(log, stores, progress);
         try {
@@ -41,7 +44,7 @@ public final class RestoreProcess implements AutoCloseable {
         return process;
     }
 
-    /** Takes a {@linkplain ChangelogFollower#step step}, and returns whether all stores are complete. */
+    /** Applies at most one poll of changelog records, and returns whether all stores are fully restored. */
     public boolean step(Duration maxWait) {
         follower.step(maxWait);
         boolean complete = follower.isCaughtUp();
@@ -56,7 +59,7 @@ public final class RestoreProcess implements AutoCloseable {
         return follower.waitingFor();
     }
 
-    /** Incomplete stores keep their entries and positions. */
+    /** Closes the changelog reader. Partly restored stores keep their entries and changelog positions. */
     @Override
     public void close() {
         try (follower) {

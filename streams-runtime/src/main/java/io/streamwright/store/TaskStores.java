@@ -273,7 +273,10 @@ public final class TaskStores implements AutoCloseable {
         return !customs.isEmpty() && customs.values().stream().anyMatch(CustomStore::needsRebuild);
     }
 
-    /** Recreates those stores. The processors must be closed, and a restore must follow. */
+    /**
+     * Recreates the custom stores that may hold aborted writes. The processors must be closed, and a restore must
+     * follow.
+     */
     public void rebuild() {
         rollback();
         customs.forEach((name, custom) -> {
@@ -460,7 +463,7 @@ public final class TaskStores implements AutoCloseable {
         sealed = false;
     }
 
-    /** Lets another thread become the owner. Called by the owner. */
+    /** Ends the stores' confinement to the calling thread, so that another thread can take them over. */
     public void release() {
         owner.release();
     }

@@ -94,7 +94,7 @@ public class TransactionalStore implements StoreBytes {
         return committedValue(key);
     }
 
-    /** Sets the listener for rollbacks and restores. */
+    /** Sets the listener that is called when writes are rolled back or entries are restored. */
     void follow(Follower derived) {
         follower = derived;
     }

@@ -42,7 +42,7 @@ public abstract class TypedStore<K, V> implements StateStore {
     /** Returns a new, unopened store with the same specification. */
     protected abstract TypedStore<K, V> unopenedCopy();
 
-    /** Makes the store usable outside of a task; null leaves its life cycle to a task. */
+    /** Sets how the store is opened, committed and closed outside a task; null if a task does that. */
     final void standAlone(@Nullable Standalone lifecycle) {
         standalone = lifecycle;
     }
@@ -115,7 +115,10 @@ public abstract class TypedStore<K, V> implements StateStore {
         return new StoreStatus(current.task, current.bytes.consumed());
     }
 
-    /** Joins the task of a custom store that wraps this one, or else opens a standalone store. */
+    /**
+     * Opens the store in the task of the custom store that wraps it, or else as a standalone store. Does nothing if it
+     * is open.
+     */
     @Override
     public void init(StateStoreContext context, StateStore root) {
         if (binding == null && standalone != null) {
@@ -181,7 +184,10 @@ public abstract class TypedStore<K, V> implements StateStore {
         }
     }
 
-    /** Identifies a built-in store to the task, also through a context that user code has wrapped. */
+    /**
+     * The restore callback that a built-in store registers in {@code init}. The task recognizes the store by it, even
+     * if user code has wrapped the context.
+     */
     record Registration(TypedStore<?, ?> store) implements StateRestoreCallback {
         @Override
         public void restore(byte[] key, byte @Nullable [] value) {

@@ -177,8 +177,8 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     }
 
     /**
-     * Returns the key ranges for a range of times. Retained windows can be any number of segments apart, so empty segments
-     * are then left out.
+     * Returns the key ranges to scan for a range of window times. Windows kept beyond the retention period can be any
+     * number of segments apart, so a long time range omits empty segments.
      */
     final List<KeyRange> ranges(Binding<K, V> binding, Times times, Function<Times, List<KeyRange>> ofTimes) {
         if (times.fromMs > times.toMs

@@ -6,7 +6,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports changelogs that have nothing to read although their end is not reached. Owner: the follower. */
+/**
+ * Warns about changelogs that return no records although the store has not reached their end, usually because another
+ * producer has an open transaction. Confined to the thread of the {@link ChangelogFollower}.
+ */
 final class BlockedChangelogs {
     private static final Logger LOG = LoggerFactory.getLogger(BlockedChangelogs.class);
 

@@ -24,7 +24,10 @@ record ChangelogBounds(
         Map<TopicPartition, Long> tombstoneHorizons,
         Map<TopicPartition, Long> committed) {
 
-    /** Asks the log, which may block. Uses only the immutable parts of the replicas, so any thread may call it. */
+    /**
+     * Requests the topic ids and offsets of the stores' changelogs, which may block. Any thread may call it, since it
+     * uses only the immutable parts of the replicas.
+     */
     static ChangelogBounds lookUp(LogTopics topics, String groupId, List<Replica> replicas, long timeMs) {
         List<TopicPartition> partitions = replicas.stream()
                 .flatMap(replica -> replica.partitions().stream())

@@ -9,7 +9,10 @@ import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** A follower's progress in one changelog partition. Owner: the follower; listeners only read it. */
+/**
+ * Tracks how far one changelog partition has been read into its store. Only the thread of the {@link ChangelogFollower}
+ * changes it; listeners read it.
+ */
 public final class ChangelogCursor {
     private final Replica replica;
     private final TopicPartition partition;

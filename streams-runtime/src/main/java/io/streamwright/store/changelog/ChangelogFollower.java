@@ -70,7 +70,7 @@ public final class ChangelogFollower implements AutoCloseable {
                 log.openReader(ReaderOptions.DEFAULT.with(role == Role.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE));
     }
 
-    /** Follows a store from the next step on. */
+    /** Adds a store, whose changelog is read from the next call of {@link #step} on. */
     public void add(Replica replica) {
         for (TopicPartition partition : replica.partitions()) {
             ChangelogCursor other = cursors.putIfAbsent(partition, new ChangelogCursor(replica, partition));
@@ -83,7 +83,7 @@ public final class ChangelogFollower implements AutoCloseable {
         positioned = false;
     }
 
-    /** Stops following a store. */
+    /** Stops reading a store's changelog. */
     public void remove(Replica replica) {
         verifiers.remove(replica);
         replica.partitions().forEach(cursors::remove);
@@ -253,12 +253,15 @@ public final class ChangelogFollower implements AutoCloseable {
         return positioned && verifiers.values().stream().allMatch(ReplicaVerifier::isCaughtUp);
     }
 
-    /** Describes the records that the log withheld from a store in the last step; empty if there were none. */
+    /**
+     * Describes the stores that could not advance in the last {@link #step} because of an open transaction or a lagging
+     * broker replica; empty if there were none.
+     */
     public Optional<String> waitingFor() {
         return blocked.describe();
     }
 
-    /** Ends the wait of the current or next step. */
+    /** Makes the current or next {@link #step} stop waiting for records. */
     public void wakeup() {
         reader.wakeup();
     }

@@ -1,15 +1,16 @@
 package io.streamwright.store.changelog;
 
 /**
- * Why reading on from a store's position might not make it equal to its changelog.
+ * A mismatch between a local store and its changelog that makes it unsafe to resume restoring from the store's
+ * position.
  *
- * @param reason a clause for messages, with the topic and the numbers
+ * @param reason a clause for messages, with the topic and the conflicting values
  */
 public record Divergence(Kind kind, String reason) {
 
     /** What happened on the log. */
     public enum Kind {
-        /** The topic has another id. */
+        /** The topic id has changed: the topic was recreated, or is on another cluster. */
         REPLACED,
         /** The partition has lost records that the store has. */
         TRUNCATED,

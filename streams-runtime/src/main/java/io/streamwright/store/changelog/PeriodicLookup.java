@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Repeats a request to the log in the background, so that brokers that are down do not block a loop. Owner: the loop. */
+/**
+ * Repeats a request to the log in the background, so that unavailable brokers do not block changelog reading. Confined
+ * to the thread that calls {@link #poll}.
+ */
 final class PeriodicLookup<T> {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicLookup.class);
 

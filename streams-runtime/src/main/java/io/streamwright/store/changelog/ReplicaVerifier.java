@@ -159,7 +159,10 @@ final class ReplicaVerifier {
                 Kind.TRUNCATED, partition + " was truncated below its offset " + replica.position(partition));
     }
 
-    /** Takes newer bounds as the next goal. Returns false if the store must be verified again. */
+    /**
+     * Sets the end offsets at which the next checkpoint is saved, unless earlier ones are still to be reached. Returns
+     * false if the topic id has changed, so that the store must be verified again.
+     */
     boolean aimAt(ChangelogBounds bounds) {
         if (goal == null) {
             goal = bounds;
@@ -167,7 +170,10 @@ final class ReplicaVerifier {
         return replaced(bounds).isEmpty();
     }
 
-    /** Saves a checkpoint if the store has reached its goal. Returns false if that took too long, and it must be verified again. */
+    /**
+     * Saves a checkpoint if the store has reached the end offsets set for it. Returns false if that took so long that
+     * the store may have missed tombstones and must be verified again.
+     */
     boolean checkpointAtGoal() {
         ChangelogBounds bounds = goal;
         if (bounds == null
@@ -192,7 +198,9 @@ final class ReplicaVerifier {
         return true;
     }
 
-    /** Returns whether the store has reached a goal since it was opened or emptied. */
+    /**
+     * Returns whether the store has reached its changelog's end offsets at least once since it was opened or emptied.
+     */
     boolean isCaughtUp() {
         return phase == Phase.FOLLOWING;
     }
@@ -202,7 +210,7 @@ final class ReplicaVerifier {
         RESUMING,
         /** Started empty, so that another rebuild would be no faster. */
         REBUILDING,
-        /** Has reached its first goal. */
+        /** Has reached the changelog's end offsets at least once. */
         FOLLOWING
     }
 }

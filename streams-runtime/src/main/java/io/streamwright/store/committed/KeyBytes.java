@@ -5,7 +5,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Operations on serialized keys, eight bytes at a time. Hashes and heads are never stored. */
+/**
+ * Hashes and compares serialized keys, eight bytes at a time. The results of {@code hash} and {@link #head} are never
+ * persisted.
+ */
 public final class KeyBytes {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;

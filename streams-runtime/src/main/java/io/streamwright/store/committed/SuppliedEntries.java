@@ -29,7 +29,10 @@ public interface SuppliedEntries {
 
     /** Creates and initializes the store. */
     interface Opener {
-        /** Discards what an earlier instance has persisted if {@code empty} is true. */
+        /**
+         * Opens the user's store. If {@code empty} is true, the entries that an earlier instance persisted are
+         * discarded.
+         */
         SuppliedEntries open(boolean empty);
     }
 }

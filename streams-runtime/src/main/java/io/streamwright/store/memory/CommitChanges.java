@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An update with its changes collected. Computing them may read the stores or fail, so it precedes any change to memory.
+ * A store update with its changed keys and values collected into lists. Collecting may read the stores or fail, so it
+ * happens before any in-memory entry changes.
  *
  * @param values one for each key; null deletes it
  */

@@ -176,7 +176,10 @@ final class EntryArena implements KeyOrder.Keys {
         return chunk(address)[offset(address) + REFERENCED] != 0;
     }
 
-    /** Concurrent readers may set the flag: it has a byte of its own, and they all write the same value. */
+    /**
+     * Sets whether the entry was read since the last eviction. Concurrent readers may set the flag: it has a byte of
+     * its own, and they all write the same value.
+     */
     void referenced(int address, boolean referenced) {
         chunk(address)[offset(address) + REFERENCED] = (byte) (referenced ? 1 : 0);
     }
