@@ -25,7 +25,7 @@ final class ErrorSettings {
 
     static final String DEFAULT_DESERIALIZATION_HANDLER = "default.deserialization.exception.handler";
 
-    /** A setting that Kafka Streams has until 5.0. */
+    /** A Kafka Streams setting (until 5.0) that is accepted but has no effect here. */
     static final String PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED = "processing.exception.handler.global.enabled";
 
     static final List<Setting> SETTINGS = List.of(

@@ -23,7 +23,7 @@ record LogAddress(String text) {
                 String.join(",", parts.stream().map(String::valueOf).toList()));
     }
 
-    /** Returns what is wrong with the address, in words that continue "it "; null if nothing is. */
+    /** Returns why the address is invalid, as a message fragment such as "names no directory"; null if it is valid. */
     @Nullable
     String problem() {
         if (text.startsWith(EMBEDDED)) {
@@ -37,7 +37,7 @@ record LogAddress(String text) {
         return null; // tests use placeholders, so broker addresses are checked when the log is opened
     }
 
-    /** Returns what is wrong with the path of a directory, in words that continue "it "; null if nothing is. */
+    /** Returns why a directory path is invalid, as a message fragment that follows "it "; null if it is valid. */
     static @Nullable String problemOfPath(String path) {
         try {
             return path.isBlank() || Path.of(path).toString().isEmpty() ? "names no directory" : null;
@@ -46,7 +46,7 @@ record LogAddress(String text) {
         }
     }
 
-    /** Returns where applications that read this log keep their state, unless they say otherwise. */
+    /** Returns the state directory to use with this address if {@code state.dir} is not set. */
     Path defaultStateDirectory() {
         if (text.startsWith(EMBEDDED)) {
             return siblingOf(Path.of(text.substring(EMBEDDED.length())));
@@ -58,14 +58,20 @@ record LogAddress(String text) {
         return Path.of(property("user.home"), ".streamwright", "state");
     }
 
-    /** State goes with the log that it was made from: two logs in one directory must not share it. */
+    /**
+     * Returns {@code PATH-state} for the embedded log at {@code PATH}, so that two logs with the same parent directory
+     * do not share local state.
+     */
     private static Path siblingOf(Path log) {
         Path absolute = log.toAbsolutePath().normalize();
         Path name = absolute.getFileName();
         return name == null ? absolute.resolve("state") : absolute.resolveSibling(name + "-state");
     }
 
-    /** A log in memory ends with the process, and so does its state: no later process may find it. */
+    /**
+     * Returns a directory name unique to this process. An in-memory log is lost when the process ends, so a later
+     * process must not reuse the state built from it.
+     */
     private static String processName() {
         ProcessHandle process = ProcessHandle.current();
         long startMs = process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);

@@ -17,7 +17,7 @@ final class Optimizations {
     static final String ALLOWED = StreamsConfig.NO_OPTIMIZATION + ", " + StreamsConfig.OPTIMIZE + ", or one or more of "
             + String.join(", ", EACH) + ", comma-separated";
 
-    /** Returns what is wrong with the text, in words that continue "it "; null if nothing is. */
+    /** Returns why the setting's value is invalid, as a message fragment that follows "it "; null if it is valid. */
     static @Nullable String problem(String text) {
         List<String> words = words(text);
         if (words.size() > 1
@@ -33,7 +33,7 @@ final class Optimizations {
                 .orElse(null);
     }
 
-    /** Returns the names of the optimizations that a right text allows. */
+    /** Returns the names of the optimizations that an already validated value enables. */
     static Set<String> read(String text) {
         List<String> words = words(text);
         if (words.contains(StreamsConfig.OPTIMIZE)) {

@@ -50,7 +50,7 @@ final class QuerySettings {
                 .anyMatch(level -> level.name().equalsIgnoreCase(word));
     }
 
-    /** Reads a level, in upper or lower case. */
+    /** Parses the name of an isolation level, ignoring case. */
     static IsolationLevel isolationLevel(String word) {
         return IsolationLevel.valueOf(word.toUpperCase(Locale.ROOT));
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Rule(String allowed, Function<Object, @Nullable String> problem) {
 
-    /** What the name of a topic is made of. */
+    /** The characters that are legal in a topic name. */
     static final Pattern TOPIC_CHARACTERS = Pattern.compile("[a-zA-Z0-9._-]+");
 
     private static final int MAX_TOPIC_LENGTH = 249;
@@ -25,21 +25,21 @@ record Rule(String allowed, Function<Object, @Nullable String> problem) {
         return new Rule(allowed, value -> null);
     }
 
-    /** Accepts whole numbers from a lowest one. */
+    /** Accepts whole numbers of at least {@code lowest}. The unit, which may be empty, appears in error messages. */
     static Rule atLeast(long lowest, String unit) {
         return new Rule(
                 "a whole number from " + lowest + (unit.isEmpty() ? "" : ", in " + unit),
                 value -> ((Number) value).longValue() < lowest ? "is below " + lowest : null);
     }
 
-    /** Accepts a few words. */
+    /** Accepts only the given strings, with matching case. */
     static Rule oneOf(String... words) {
         List<String> list = List.of(words);
         return new Rule(
                 String.join(", ", list), value -> list.contains((String) value) ? null : "is not an allowed value");
     }
 
-    /** Accepts a few words, in upper or lower case. */
+    /** Accepts only the given strings, ignoring case. */
     static Rule oneOfAnyCase(String... words) {
         List<String> list = List.of(words);
         return new Rule(
@@ -47,7 +47,7 @@ record Rule(String allowed, Function<Object, @Nullable String> problem) {
                 value -> list.stream().anyMatch(((String) value)::equalsIgnoreCase) ? null : "is not an allowed value");
     }
 
-    /** Accepts classes that the engine can make an object of. */
+    /** Accepts concrete classes that implement {@code required} and have a public no-argument constructor. */
     static Rule classThatIs(Class<?> required) {
         return new Rule(
                 "a class on the class path that implements " + required.getName()
@@ -55,7 +55,7 @@ record Rule(String allowed, Function<Object, @Nullable String> problem) {
                 value -> problemOf(value, required));
     }
 
-    /** Accepts objects, and classes that the engine can make one of. */
+    /** Accepts instances of {@code required}, and the classes that {@link #classThatIs} accepts. */
     static Rule classOrObjectThatIs(Class<?> required) {
         Rule ofClasses = classThatIs(required);
         return new Rule(

@@ -16,11 +16,10 @@ record Setting(
         String documentation) {
 
     /**
-     * Whether a setting may be left out.
+     * Whether a setting is required, and its default if it is not.
      *
-     * @param isRequired whether it may not
-     * @param defaultValue what it is then; null if that is nothing, or if it is required
-     * @param remedy what to do about a wrong value
+     * @param defaultValue null if the setting has no default
+     * @param remedy the advice that ends the error message about a missing or invalid value
      */
     record Presence(boolean isRequired, @Nullable Object defaultValue, String remedy) {
 

@@ -21,7 +21,9 @@ final class StoreSettings {
     /** Older name of {@code statestore.cache.max.bytes}. */
     static final String CACHE_MAX_BYTES_BUFFERING = "cache.max.bytes.buffering";
 
-    /** Names the stores of DSL operators, of two kinds; {@code dsl.store.suppliers.class} names any. */
+    /**
+     * The deprecated choice between RocksDB and in-memory DSL stores, replaced by {@code dsl.store.suppliers.class}.
+     */
     static final String DEFAULT_DSL_STORE = "default.dsl.store";
 
     static final String ROCKS_DB = "rocksDB";

@@ -236,7 +236,7 @@ final class StreamsConfigDef {
                     LOW,
                     "The longest transaction timeout that a producer may request."));
 
-    /** The settings by subject, in the order of the reference. */
+    /** The settings by section title, in the order of the configuration reference. */
     static final ImmutableMap<String, List<Setting>> GROUPS = ImmutableMap.<String, List<Setting>>builder()
             .put("Application", GENERAL)
             .put("State stores", StoreSettings.SETTINGS)

@@ -59,16 +59,16 @@ record TopologyOverrides(Map<String, Object> settings) {
     }
 
     /**
-     * Returns an application's settings with these over them.
+     * Returns the application's configuration with the topology's overrides applied.
      *
-     * @throws ConfigException if one of these is wrong
+     * @throws ConfigException if an override is invalid
      */
     StreamsConfig over(StreamsConfig application) {
         if (settings.isEmpty()) {
             return application;
         }
         Map<String, Object> merged = new HashMap<>(application.originals());
-        // an older name that the topology replaces counts before a newer one of the application
+        // An override under a deprecated name wins over the application's value under the current name.
         OlderNames.NEWER.forEach((older, newer) -> {
             if (settings.containsKey(older)) {
                 merged.remove(newer);

@@ -7,11 +7,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
 
-/** Opens the clocks of operators. */
+/** Opens the {@link OperatorClock} with which an operator tracks its own stream time. */
 public final class Clocks {
     private Clocks() {}
 
-    /** See {@link OperatorNotes#clock}. With a context that is not the engine's, the clock only follows the records. */
+    /**
+     * Opens a clock as {@link OperatorNotes#clock} does. With any other context, such as a mock, stream time is just
+     * the highest timestamp observed, and the listener is never called.
+     */
     public static OperatorClock open(
             ProcessingContext context,
             String name,

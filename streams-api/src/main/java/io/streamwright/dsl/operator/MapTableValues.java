@@ -9,13 +9,9 @@ import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each row a new value.
+ * Implements {@code KTable.mapValues}.
  *
  * <p>Confined to the task's thread.
- *
- * @param <K> the keys
- * @param <V> the values
- * @param <VOut> the new values
  */
 public final class MapTableValues<K, V, VOut> extends ContextualProcessor<K, Change<V>, K, Change<VOut>>
         implements EmitOnCommit {

@@ -28,8 +28,8 @@ final class RowExpiry<K> {
     }
 
     /**
-     * Returns the time by which a row expires before a record updates it. While other upstream tasks may still deliver
-     * older records that keep the row alive, this is not the record's timestamp.
+     * Returns the time against which a row's expiry is checked before a record updates it. This is earlier than the
+     * record's timestamp while other upstream tasks may still deliver older records that would keep the row alive.
      */
     long timeOfUpdate(long recordTimestamp) {
         return context instanceof OperatorNotes notes

@@ -36,7 +36,7 @@ public final class StoredTable<K, V> {
     /** Null if there is no time to live. */
     private final @Nullable RowExpiry<K> ttl;
 
-    /** Paces the deletions. Expiry itself follows the task's stream time. */
+    /** Limits how many expired rows one transaction deletes. Expiry itself follows the task's stream time. */
     private @Nullable OperatorClock clock;
 
     private StoredTable(
@@ -164,7 +164,7 @@ public final class StoredTable<K, V> {
         }
     }
 
-    /** Returns false if expired rows are left for the next transaction. */
+    /** Deletes the rows whose time to live has passed. Returns false if some are left for the next transaction. */
     private boolean deleteExpiredRows() {
         RowExpiry<K> expiry = Objects.requireNonNull(ttl);
         List<K> keys;

@@ -40,7 +40,7 @@ public final class UnforwardedUpdates {
         emissions.put(store, new WeakReference<>(emission));
     }
 
-    /** Returns the emission that was registered for a store. */
+    /** Returns the progress of the emit-on-close aggregation that writes a store, which must have been registered. */
     public Emission emissionOf(StateStore store) {
         WeakReference<Emission> emission = emissions.get(store);
         return Objects.requireNonNull(emission == null ? null : emission.get(), "emission of final results");

@@ -23,7 +23,10 @@ public record UpstreamWindows(
         buffers = List.copyOf(buffers);
     }
 
-    /** Returns the settled end of all buffers and the selected aggregations; {@link Long#MAX_VALUE} if none limits it. */
+    /**
+     * Returns the window end up to which the suppression buffers and the selected aggregations will send no more
+     * updates; {@link Long#MAX_VALUE} if none of them sets a limit.
+     */
     public long settledEndMs(ProcessingContext context, Predicate<WindowedTable> selected) {
         long endMs = Long.MAX_VALUE;
         for (WindowedTable aggregation : aggregations) {

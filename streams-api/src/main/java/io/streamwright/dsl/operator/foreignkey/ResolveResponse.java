@@ -58,7 +58,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     /** Dropped responses of this transaction that no matching one has followed, by serialized key. */
     private final Map<Bytes, Dropped> unresolved = new LinkedHashMap<>();
 
-    /** Renewals that await their response, by serialized key. */
+    /** Subscriptions that were resent after a stale response and await their own response, by serialized left key. */
     private final Map<Bytes, Renewal> renewals = new HashMap<>();
 
     private TableLookup.@Nullable Rows<K, V> rows;
@@ -146,7 +146,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         return Objects.requireNonNull(rows, "rows of the left table").find(key);
     }
 
-    /** Removes and returns the renewal that a response belongs to; null if there is none. */
+    /** Removes and returns the resent subscription that a response belongs to; null if there is none. */
     private @Nullable Renewal takeRenewal(Record<K, SubscriptionResponse<VO>> record) {
         if (renewals.isEmpty()) {
             return null;

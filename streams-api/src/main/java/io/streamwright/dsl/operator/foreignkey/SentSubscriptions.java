@@ -13,8 +13,8 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the latest subscriptions of one join's left rows, to recognize responses that are merely outdated. Forgetting one is safe:
- * it costs a renewal.
+ * Remembers the latest subscriptions of a foreign-key join's left rows, to recognize a stale response whose row has
+ * already subscribed again. Losing an entry is safe: the row then resends its subscription.
  *
  * <p>Thread-safe: a synchronized map. Each {@link Recent} belongs to one task, and is collected with that task's store.
  */
@@ -36,7 +36,10 @@ public final class SentSubscriptions {
         return recent;
     }
 
-    /** A cache in which keys with the same slot replace each other. */
+    /**
+     * A fixed-size cache of one task's latest subscription per left key. Keys that hash to the same slot evict each
+     * other.
+     */
     static final class Recent {
         private final Subscription[] slots = new Subscription[SLOTS];
 

@@ -54,7 +54,7 @@ final class SubscriptionFactory<K, V, KO> {
         return subscription;
     }
 
-    /** Returns whether a row is known to have subscribed with another hash since. */
+    /** Returns whether a left row's latest known subscription has a value hash other than {@code hash}. */
     boolean isSuperseded(Bytes key, @Nullable RowHash hash) {
         return sent.isSuperseded(key, hash);
     }

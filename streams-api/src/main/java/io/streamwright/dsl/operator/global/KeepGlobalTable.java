@@ -14,12 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the latest value of each key, in the order of the topic and whatever the timestamps. A record without a key is dropped.
+ * Writes a global table's records to its store in offset order, regardless of timestamps. A record without a key is
+ * dropped.
  *
- * <p>Owner: the loop that reads global topics.
- *
- * @param <K> the keys
- * @param <V> the values
+ * <p>Confined to the global thread.
  */
 public final class KeepGlobalTable<K, V> extends ContextualProcessor<@Nullable K, @Nullable V, Void, Void> {
     private static final Logger logger = LoggerFactory.getLogger(KeepGlobalTable.class);

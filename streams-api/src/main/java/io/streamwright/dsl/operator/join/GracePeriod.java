@@ -46,7 +46,7 @@ public record GracePeriod(String store, long graceMs) {
             return timestampMs < dueMs();
         }
 
-        /** Accounts for a joined record, and returns whether the transaction takes another. */
+        /** Counts a record joined from the buffer, and returns whether the current transaction has room for another. */
         boolean mayContinue() {
             return clock.mayEmit();
         }

@@ -78,7 +78,10 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
                 && notes.afterForward(rule.sharedTables(), record.withValue(ALL_DELIVERED));
     }
 
-    /** Takes one key per call, so that a failure which a handler skips costs only that key's result. */
+    /**
+     * Emits the join result of one collected key and schedules a call for the next. A failure that the exception
+     * handler skips thus loses only that key's result.
+     */
     private void emitNextCollected(Record<Object, Object> signal) {
         Iterator<Sides> keys = collected.values().iterator();
         if (!keys.hasNext()) {

@@ -40,13 +40,13 @@ public final class JoinTables extends ContextualProcessor<Object, Change<Object>
         this.retention = retention;
     }
 
-    /** Takes the updates of the left table. */
+    /** Returns the supplier of the processor that joins the left table's updates with rows of the right table. */
     public static ProcessorSupplier<Object, Change<Object>, Object, Object> left(
             Rule rule, TableLookup<Object, Object> right, WindowRetention retention) {
         return () -> new JoinTables(rule, true, right, retention);
     }
 
-    /** Takes the updates of the right table. */
+    /** Returns the supplier of the processor that joins the right table's updates with rows of the left table. */
     public static ProcessorSupplier<Object, Change<Object>, Object, Object> right(
             Rule rule, TableLookup<Object, Object> left, WindowRetention retention) {
         return () -> new JoinTables(rule, false, left, retention);
@@ -78,7 +78,7 @@ public final class JoinTables extends ContextualProcessor<Object, Change<Object>
         return isLeft;
     }
 
-    /** Joins an update with the other table's row. Returns null if there was no result and there is none. */
+    /** Joins an update with the other table's row. Returns null if no join result needs to be written or deleted. */
     @Nullable
     Record<Object, Change<Object>> join(Record<Object, Change<Object>> update) {
         ValueAndTimestamp<Object> row =

@@ -104,7 +104,10 @@ public final class TableLookup<K extends @Nullable Object, V> {
         });
     }
 
-    /** For an aggregation that emits on close: other tables do not see the rows that it has yet to emit. */
+    /**
+     * Returns the lookup for an aggregation that emits on window close. Table joins find a window only once its final
+     * result has been emitted; stream-table joins find all windows.
+     */
     public TableLookup<K, V> emittedOnClose(WindowedTable table, UnforwardedUpdates unforwarded) {
         return new TableLookup<>(stores, (context, moment) -> {
             Rows<K, V> rows = opening.open(context, moment);

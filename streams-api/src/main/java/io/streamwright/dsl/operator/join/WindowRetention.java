@@ -21,7 +21,10 @@ public record WindowRetention(String holder, List<WindowedTable> lookedUp, Optio
         lookedUp = List.copyOf(lookedUp);
     }
 
-    /** Follows the progress of the input. Call it in {@code init} and {@code emitPending}. */
+    /**
+     * Tells the looked-up stores the earliest window that the join's input can still refer to, so that only older ones
+     * expire. Call it in {@code init} and {@code emitPending}.
+     */
     public void update(ProcessingContext context) {
         for (WindowedTable table : lookedUp) {
             long endMs = input.isEmpty() ? -1 : input.get().settledEndMs(context, any -> true);

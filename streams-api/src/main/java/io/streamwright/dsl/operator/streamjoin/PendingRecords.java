@@ -34,7 +34,10 @@ final class PendingRecords<K, V1, V2> {
     private final String serdeTopic;
     private final Serdes<K, V1, V2> serdes;
 
-    /** Where a paused emission continues, which saves scanning over its deletions. It holds for one stream time. */
+    /**
+     * The store key at which emitting unmatched records resumes after a commit interrupted it, which saves scanning the
+     * deleted entries. Valid only while stream time equals {@code pausedTimeMs}.
+     */
     private @Nullable Bytes pausedAt;
 
     private long pausedTimeMs;

@@ -19,7 +19,7 @@ final class Closings {
         this.store = store;
     }
 
-    /** Returns the time of the last closing; {@link OperatorNotes#NONE_CLOSED_MS} if there was none. */
+    /** Returns the time up to which windows have closed; {@link OperatorNotes#NONE_CLOSED_MS} if none has. */
     long lastMs() {
         return context instanceof OperatorNotes notes ? Math.max(closedMs, notes.closedMs(store)) : closedMs;
     }

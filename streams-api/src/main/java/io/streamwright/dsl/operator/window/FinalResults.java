@@ -31,12 +31,15 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     private final OperatorClock clock;
     private final Rows<K, S> rows;
 
-    /** The rest of a paused emission; null after a rewind. */
+    /** The closed windows left to emit in the next transaction; null until opened, also after an abort or restart. */
     private @Nullable KeyValueIterator<Windowed<K>, S> remaining;
 
     private long fromMs;
 
-    /** {@link OperatorClock#NONE} if no emission is under way. */
+    /**
+     * How many rows of the current range of closed windows were emitted; {@link OperatorClock#NONE} if no range is in
+     * progress.
+     */
     private long rowsDone;
 
     private FinalResults(StateStore store, Closings closings, OperatorClock clock, Rows<K, S> rows) {
@@ -48,7 +51,10 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         this.rowsDone = clock.note(ROWS_DONE);
     }
 
-    /** Continues from the last commit, and lets joins follow the progress. */
+    /**
+     * Resumes emitting from the last committed position, and registers the instance so that joins can tell which
+     * windows have been emitted.
+     */
     static <K, S> FinalResults<K, S> open(
             ProcessingContext context, TableRole role, StateStore store, OperatorClock clock, Rows<K, S> rows) {
         FinalResults<K, S> results = new FinalResults<>(store, new Closings(context, store.name()), clock, rows);
@@ -125,7 +131,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
 
     /** The rows of the windows that close after one close time and up to another. */
     interface Rows<K, S> {
-        /** Returns false if the store need not be searched. */
+        /** Returns false if no window can close in {@code (fromMs, toMs]}, so that the store need not be scanned. */
         boolean mayClose(long fromMs, long toMs);
 
         /** Opens the rows, in the same order each time. */
