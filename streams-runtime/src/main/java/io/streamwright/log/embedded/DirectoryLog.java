@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adapts an embedded log for use by several processes. Thread-safe. */
+/**
+ * An embedded log whose directory this process has open, with the operations needed to serve other processes.
+ * Thread-safe.
+ */
 record DirectoryLog(EmbeddedLog log) implements ServedLog {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLog.class);
 
@@ -39,7 +42,10 @@ record DirectoryLog(EmbeddedLog log) implements ServedLog {
         return opened;
     }
 
-    /** No writer can continue a transaction of the previous owner, and it would hold up readers until its timeout. */
+    /**
+     * Aborts the transactions left open when the log was last closed or its process died. No writer can continue them,
+     * and they would block read-committed readers until their timeout.
+     */
     private void abortOpenTransactions() {
         for (TransactionListing listing : new EmbeddedTopics(log).transactions()) {
             if (listing.startTimeMs().isPresent()) {

@@ -22,8 +22,9 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  * <p>Clients of the same directory or name in one process share a log, which uses the first client's settings. It
  * closes with the last client, and an in-memory log then loses its data.
  *
- * <p>A client whose settings include {@code application.id} keeps the directory in this process. Other clients also work
- * while another process owns it.
+ * <p>Only one process at a time has a log's directory open. A client whose settings include {@code application.id}
+ * keeps it open in this process. Other clients also work while another process has it open, by sending that process
+ * their requests.
  */
 public final class EmbeddedLogProvider implements LogProvider {
     private static final String DIRECTORY_PREFIX = "embedded:";

@@ -37,8 +37,8 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Topic and offset operations of the embedded log. Topic descriptions and partition offsets come from the published
- * views; changes and group offsets go through the loop.
+ * Topic and offset operations of the embedded log. Topic descriptions and partition offsets are read on the caller's
+ * thread; changes and group offsets are requests to the log's event loop.
  */
 record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     private static final int MAX_NAME_LENGTH = 249;

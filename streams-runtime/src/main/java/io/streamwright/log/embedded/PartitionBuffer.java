@@ -10,9 +10,8 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A writer's records for one partition that are not sent yet, and the next sequence number there.
- *
- * <p>Owner: the writer.
+ * Buffers a writer's unsent records for one partition, and tracks its next sequence number there. Confined to the
+ * writer's thread.
  */
 final class PartitionBuffer {
     /** The size at which a batch is sent; the commit sends any remainder. */
@@ -32,7 +31,7 @@ final class PartitionBuffer {
         this.fullBytes = Math.min(BATCH_BYTES, limit.maxBytes());
     }
 
-    /** Returns whether the topic now has another size limit. */
+    /** Returns whether the topic's {@code max.message.bytes} has changed since this buffer was created. */
     boolean isStale(PublishedTopics topics) {
         return topics.find(partition.topic())
                 .map(topic -> topic.views().get(0).key().topicId() == key.topicId()

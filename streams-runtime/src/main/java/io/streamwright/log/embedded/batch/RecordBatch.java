@@ -11,7 +11,7 @@ import org.apache.kafka.common.errors.CorruptRecordException;
  * <p>Immutable after {@link #placeAt}. The bytes are shared with storage and readers and must not be modified.
  */
 public final class RecordBatch {
-    /** Ends the messages about damaged data. */
+    /** The advice appended to error messages about damaged data. */
     public static final String REMEDY_FOR_DAMAGE =
             "restore a backup, or salvage the rest into a new directory with the command line's `repair` command";
 
@@ -102,7 +102,10 @@ public final class RecordBatch {
         return baseOffset + (isCompacted() ? BatchFormat.getLong(bytes, BatchFormat.OFFSET_SPAN) : count);
     }
 
-    /** Returns whether the batch holds committed records of any transactions; it then has no producer id or epoch. */
+    /**
+     * Returns whether compaction wrote this batch, which then holds only committed records and has no producer id or
+     * epoch.
+     */
     public boolean isCompacted() {
         return bytes[BatchFormat.MAGIC] == BatchFormat.COMPACTED_MAGIC;
     }

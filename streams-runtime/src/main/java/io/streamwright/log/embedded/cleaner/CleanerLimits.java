@@ -1,10 +1,10 @@
 package io.streamwright.log.embedded.cleaner;
 
 /**
- * Bounds the cleaner's memory.
+ * Bounds the memory used for compaction and retention.
  *
  * @param chunkBytes about how many bytes of batches are read, and replaced, at once
- * @param offsetMapBytes the size of the keys at which a pass leaves further records to the next pass
+ * @param offsetMapBytes the size of the key-to-offset map at which a compaction leaves further records to the next one
  */
 public record CleanerLimits(long chunkBytes, long offsetMapBytes) {
     public static final CleanerLimits DEFAULT =

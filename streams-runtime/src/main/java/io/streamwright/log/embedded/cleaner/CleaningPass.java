@@ -23,7 +23,8 @@ import org.apache.kafka.common.errors.CorruptRecordException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cleaner's access to one partition, as of the moment when a pass began. Confined to the cleaner.
+ * Reads and changes one partition during one run of compaction and retention, using the offsets and time at the start
+ * of that run. Confined to the cleaner thread.
  *
  * <p>Its methods throw {@link CancellationException} once a client has trimmed, altered or deleted the partition.
  */
@@ -107,7 +108,7 @@ final class CleaningPass {
                                 || visible.usage().maxTimestamp() - age.maxTimestamp() >= limitMs));
     }
 
-    /** Returns a decided batch's committed records from the log start offset on. */
+    /** Returns the committed records of a batch below the last stable offset, from the log start offset on. */
     List<LogRecord> committed(RecordBatch batch) {
         return visible.shows(batch) ? batch.decode(startOffset()) : List.of();
     }
@@ -155,7 +156,10 @@ final class CleaningPass {
         return chunk;
     }
 
-    /** Has the loop apply a step, and waits for that. */
+    /**
+     * Sends a change of the partition's batches or cleaner checkpoint to the log's event loop, and waits until it is
+     * applied.
+     */
     void apply(CleanPartition.Step step) {
         CompletableFuture<Optional<CleanerCheckpoint>> reply = new CompletableFuture<>();
         loop.accept(new CleanPartition(view.key(), topic.spec(), checkpoint, step, reply));

@@ -30,7 +30,7 @@ final class Compactor {
     private static final int PASSES_PER_LAG = 4;
 
     private final CleanupPolicy.Compaction settings;
-    /** The last batch that had to wait, so that an idle partition is not read again. */
+    /** The age of the first uncompacted batch, cached so that an idle partition is not read again. */
     private @Nullable BatchAge firstDirty;
 
     private long firstDirtyOffset;
@@ -40,7 +40,7 @@ final class Compactor {
         this.settings = settings;
     }
 
-    /** Runs a pass if one is due. */
+    /** Compacts the partition if its uncompacted records are large or old enough, or tombstones have expired. */
     void run(CleaningPass pass) {
         long horizon = advanceHorizon(pass);
         if (horizon == 0 && !isDue(pass)) {
@@ -100,7 +100,7 @@ final class Compactor {
         return (isWorthwhile || ageMs >= settings.maxLagMs()) && pass.hasReached(firstDirty, settings.minLagMs());
     }
 
-    /** The second half of a pass. */
+    /** Rewrites the partition's batches without obsolete records, once the latest offset of each key is known. */
     private static final class Rewrite {
         private final CleaningPass pass;
         private final OffsetMap latest;

@@ -42,7 +42,7 @@ public final class LogCleaner {
     private final Clock clock;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Map<PartitionView, Cleaners> cleaners = new HashMap<>();
-    /** When the parts that are pausing failed, by their description. */
+    /** When cleaning a partition or maintaining the files last failed; that work is skipped until its entry expires. */
     private final Map<String, Long> failedAtMs = new HashMap<>();
 
     private long reclaimedAtMs;
@@ -151,7 +151,7 @@ public final class LogCleaner {
                 pass.checkpoint().measured(pass.visible().usage().appendedBytes() - bytes, cleanBytes)));
     }
 
-    /** Starts no further work. A running pass ends when the log closes. */
+    /** Starts no further work. A compaction in progress ends when the log closes. */
     public void stop() {
         stopped.countDown();
     }

@@ -2,7 +2,9 @@ package io.streamwright.log.embedded.coordinator;
 
 /** The effect on a transaction of a marker being acknowledged or rejected. */
 public enum AcknowledgeOutcome {
-    /** Every participant has acknowledged: the transaction is complete and its id free for the next. */
+    /**
+     * All partitions and groups of the transaction have acknowledged its end marker, so the next transaction can begin.
+     */
     COMPLETED,
     /** Some participants have not acknowledged yet: resend the marker until they do. */
     PENDING,

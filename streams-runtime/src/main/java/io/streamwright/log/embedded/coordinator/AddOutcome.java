@@ -4,7 +4,7 @@ import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/** The coordinator's response to a request to add participants to a transaction. */
+/** The coordinator's response to a request to add partitions or consumer groups to a transaction. */
 public sealed interface AddOutcome {
 
     /** Returns the exception that a Kafka client would throw; null for a success. */

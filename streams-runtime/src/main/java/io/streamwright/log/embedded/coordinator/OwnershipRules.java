@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who owns a transactional id (KIP-98, KIP-360).
+ * Decides requests to open a transactional id: which producer gets it and which is fenced (KIP-98, KIP-360).
  *
- * <p>Owner: the coordinator's loop. Reads the coordinator's state and never changes it.
+ * <p>Confined to the log's event loop. Reads the coordinator's state and never changes it.
  */
 final class OwnershipRules {
     private final CoordinatorState state;

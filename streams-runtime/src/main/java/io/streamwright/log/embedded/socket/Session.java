@@ -25,7 +25,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one connection in the process that owns the log: at most one reader and one writer.
+ * The server side of one client connection, in the process that has the embedded log's directory open. It holds at most
+ * one reader and one writer.
  *
  * <p>Confined to the connection's thread, except for {@link #wakeup}.
  */

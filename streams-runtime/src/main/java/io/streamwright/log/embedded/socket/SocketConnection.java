@@ -9,9 +9,9 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** A connection to the process that owns a log. For use by one thread at a time. */
+/** A socket connection to the process that has the embedded log's directory open. For use by one thread at a time. */
 public final class SocketConnection implements Connection {
-    /** Longer than the owner's own timeouts, whose messages say more. */
+    /** Longer than the serving process's own timeouts, whose error messages are more specific. */
     private static final Duration TIMEOUT = Duration.ofSeconds(70);
 
     private static final int MAX_RESPONSE_BYTES = 1 << 30;

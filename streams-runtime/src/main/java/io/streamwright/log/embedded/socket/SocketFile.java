@@ -26,7 +26,7 @@ public record SocketFile(Path logDirectory) {
     private static final int BACKLOG = 128;
     private static final String NAME = "log.sock";
 
-    /** Returns whether any owner of the log has ever listened. */
+    /** Returns whether any process has ever listened on this socket, judging by its subdirectory. */
     public boolean wasEverBound() {
         return Files.isDirectory(parent());
     }
@@ -43,7 +43,9 @@ public record SocketFile(Path logDirectory) {
         return server;
     }
 
-    /** Returns a non-blocking channel; a blocking connect would hang on the full backlog of a suspended owner. */
+    /**
+     * Returns a non-blocking channel; a blocking connect would hang on the full backlog of a suspended server process.
+     */
     SocketChannel connect() throws IOException {
         if (Files.notExists(path())) {
             throw new NoSuchFileException(path().toString());

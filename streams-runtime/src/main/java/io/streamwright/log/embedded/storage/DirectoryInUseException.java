@@ -3,7 +3,7 @@ package io.streamwright.log.embedded.storage;
 import java.nio.file.Path;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
-/** The lock of a log's directory is held. */
+/** Thrown when an embedded log cannot be opened because a process already holds the lock on its directory. */
 public final class DirectoryInUseException extends InvalidConfigurationException {
     private static final long serialVersionUID = 1L;
 

@@ -17,8 +17,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * Compares a database with its marker, without changing any file. It must precede each opening for writing, at which
- * RocksDB deletes whatever a damaged manifest or write-ahead file has hidden.
+ * Checks that the log's RocksDB database holds the writes recorded in its {@link LogMarker}, without changing any file.
+ * It must precede each opening for writing, at which RocksDB deletes the data that a damaged manifest or write-ahead
+ * file makes unreachable.
  */
 final class IntegrityCheck {
     /** The batches of a larger log are verified only when they are read. */
@@ -35,7 +36,8 @@ final class IntegrityCheck {
     }
 
     /**
-     * Returns the directory's marker, or the one to store if the log is new or has format 1.
+     * Verifies the log and returns the content of its {@code log.marker} file, or the content to store if the log is
+     * new or predates that file (storage format 1).
      *
      * @throws InvalidConfigurationException if the directory holds anything but an intact log
      */
@@ -166,7 +168,11 @@ final class IntegrityCheck {
         }
     }
 
-    /** RocksDB numbers its files in the order of their creation, and deletes a write-ahead file only after its tables are listed. */
+    /**
+     * Detects lost write-ahead files or an incomplete manifest in a database without write counters (storage format 1).
+     * RocksDB numbers its files in creation order, and deletes a write-ahead file only after the manifest lists its
+     * tables.
+     */
     private void checkFormat1(RocksFamilies families) throws IOException {
         long oldestWriteAhead = LogFiles.list(database, LogFiles.WRITE_AHEAD_FILE).stream()
                 .mapToLong(file -> number(LogFiles.name(file)))

@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log's database while it is open for writing, with a marker that follows its acknowledged writes.
+ * The embedded log's RocksDB database while it is open for writing. It records the number of acknowledged writes in the
+ * {@code log.marker} file, so that lost writes can be detected.
  *
- * <p>One thread writes. {@link #close} needs exclusive access, which the storage's lock ensures.
+ * <p>One thread writes. {@link #close} needs exclusive access, which the lock of {@link RocksLogStorage} ensures.
  */
 final class LogDatabase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogDatabase.class);
@@ -122,7 +123,7 @@ final class LogDatabase implements AutoCloseable {
         markerFile.close();
     }
 
-    /** Fills a batch of RocksDB with the steps of a write. */
+    /** Copies the appends, puts and deletions of a {@link StorageWrite} into a RocksDB write batch. */
     private record BatchSink(RocksFamilies families, WriteBatch target) implements StorageWrite.Sink {
         @Override
         public void append(PartitionKey partition, RecordBatch batch) {

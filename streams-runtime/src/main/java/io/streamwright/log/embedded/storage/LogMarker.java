@@ -11,14 +11,15 @@ import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Describes the database that a log's directory must hold.
+ * The content of the {@code log.marker} file: the id and write count that the RocksDB database beside it must have. A
+ * mismatch reveals lost commits or a replaced database.
  *
  * @param acknowledgedWrites the number of writes up to the last one that a client was told of
  * @param syncedWrites how many of them survive a machine crash; fewer only with {@link FlushMode#OS}
  * @param bootId identifies the run of the operating system that acknowledged them
  */
 record LogMarker(int format, String logId, State state, long acknowledgedWrites, long syncedWrites, String bootId) {
-    /** Format 1 has no marker. */
+    /** The current version of the storage format. Version 1 had no marker file, log id or write counters. */
     static final int FORMAT = 2;
     /** One disk sector. */
     static final int BYTES = 512;
@@ -31,7 +32,7 @@ record LogMarker(int format, String logId, State state, long acknowledgedWrites,
     enum State {
         /** The database may be missing, and has no data. */
         CREATING,
-        /** The database has format 1, and may lack the log id. */
+        /** The database predates marker files (storage format 1), and may lack the log id. */
         UPGRADING,
         /** A backup or repair is filling the directory, or was interrupted. */
         INCOMPLETE,
@@ -60,7 +61,10 @@ record LogMarker(int format, String logId, State state, long acknowledgedWrites,
         return new LogMarker(format, logId, state, writes, flush == FlushMode.SYNC ? writes : syncedWrites, THIS_BOOT);
     }
 
-    /** Returns the number of writes whose loss no crash can explain. */
+    /**
+     * Returns how many writes the database must hold: all acknowledged ones, or only the synced ones if the machine may
+     * have rebooted.
+     */
     long requiredWrites() {
         return bootId.equals(THIS_BOOT) && !bootId.equals(UNKNOWN_BOOT) ? acknowledgedWrites : syncedWrites;
     }

@@ -101,7 +101,7 @@ final class RocksFamilies implements AutoCloseable {
         return handles.subList(1, 2 + tables.size());
     }
 
-    /** Returns the log id; empty in format 1. */
+    /** Returns the id that ties this database to its {@code log.marker} file; empty if it predates that file. */
     Optional<String> logId() throws RocksDBException {
         return Optional.ofNullable(database.get(LOG_ID_KEY)).map(id -> new String(id, StandardCharsets.UTF_8));
     }

@@ -100,7 +100,10 @@ public final class RocksLogStorage implements LogStorage {
         });
     }
 
-    /** RocksDB would go on writing to unlinked files, and create and delete files by path in another log. */
+    /**
+     * Fails if the log's directory was deleted, moved or replaced. RocksDB would go on writing to unlinked files, and
+     * create and delete files by path in another log.
+     */
     private void requireSameDirectory() throws IOException, RocksDBException {
         if (isSameDirectory()) {
             return;
@@ -127,7 +130,7 @@ public final class RocksLogStorage implements LogStorage {
         }
     }
 
-    /** Reclaiming holds the read lock, possibly for minutes. */
+    /** Cancels the compaction that frees disk space, which could hold the read lock for minutes. */
     private void cancelReclaiming() {
         withLock(lock.readLock(), "closed", () -> {
             if (database != null) {

@@ -53,7 +53,10 @@ final class SpaceReclaimer implements AutoCloseable {
         }
     }
 
-    /** Takes the steps that are worthwhile, and returns whether there were any. */
+    /**
+     * Compacts table files and rewrites blob files where that frees enough disk space, and returns whether it did
+     * either.
+     */
     boolean reclaim(boolean urgentOnly) throws RocksDBException {
         long minBytes = Math.max(
                 urgentOnly ? URGENT_BYTES : MIN_BYTES, families.batchTableBytes() / MAX_TABLE_BYTES_PER_FREED_BYTE);
@@ -98,7 +101,7 @@ final class SpaceReclaimer implements AutoCloseable {
         return true;
     }
 
-    /** Makes a running step, and all later ones, fail at once. */
+    /** Makes this reclaimer's running RocksDB compaction, and later ones, fail at once. */
     void cancel() {
         compaction.setCanceled(true);
     }

@@ -65,7 +65,7 @@ public final class StorageWrite {
         return bytes;
     }
 
-    /** Hands everything to the sink. */
+    /** Passes the batch deletions, appended batches and table updates to the sink, in that order. */
     public void replay(Sink sink) {
         drops.forEach(drop -> sink.dropBatches(drop.partition, drop.startOffset, drop.endOffset));
         for (Append append : appends) {
@@ -74,7 +74,7 @@ public final class StorageWrite {
         values.forEach((table, entries) -> entries.forEach((key, value) -> sink.put(table, key, value.orElse(null))));
     }
 
-    /** Takes the parts of a write. */
+    /** Receives the individual operations of a write, to apply them to storage. */
     public interface Sink {
         void append(PartitionKey partition, RecordBatch batch);
 

@@ -34,7 +34,7 @@ final class WriteCounters {
         }
     }
 
-    /** Returns the number of the latest write; 0 for a new database or one of format 1. */
+    /** Returns the number of the latest write; 0 if the database is new or predates write counters. */
     static long lastWrite(RocksFamilies families) throws RocksDBException {
         byte[] number = families.database().get(KEY);
         return number == null ? 0 : Longs.fromByteArray(number);
