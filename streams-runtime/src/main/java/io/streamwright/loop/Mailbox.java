@@ -41,7 +41,10 @@ public final class Mailbox<M> {
         return messages.isEmpty();
     }
 
-    /** Hands all waiting messages to the handler, oldest first, and returns whether there was one. Owner only. */
+    /**
+     * Passes all queued messages to the handler, oldest first, and returns whether there were any. Only the receiving
+     * loop may call this.
+     */
     public boolean drain(Consumer<? super M> handler) {
         boolean any = false;
         for (M message = messages.poll(); message != null; message = messages.poll()) {

@@ -46,7 +46,8 @@ final class RunningApp {
     private final WorkerPool workers;
 
     /**
-     * Checks the deployment, creates the internal topics and joins the group. No task opens before {@link #start}.
+     * Checks that the stores are compatible with existing state, creates the internal topics and joins the group. No
+     * task opens before {@link #start}.
      *
      * @param cleanup receives each resource as it is opened; the caller runs it, also if this throws
      * @param remainsInGroup whether the cleanup keeps the group membership for a restart

@@ -145,7 +145,7 @@ public final class SteppedApp {
         return metrics;
     }
 
-    /** Returns whether it was started and not stopped. */
+    /** Returns whether the application was started and has not been stopped since. */
     public boolean isRunning() {
         return running != null;
     }
@@ -176,7 +176,7 @@ public final class SteppedApp {
         return workerMs == 0 || globalMs == 0 ? Math.max(workerMs, globalMs) : Math.min(workerMs, globalMs);
     }
 
-    /** Returns the tasks; empty if it does not run. */
+    /** Returns the tasks; empty if the application is stopped. */
     public Collection<Task> tasks() {
         Running current = running;
         return current == null ? List.of() : current.worker.tasks();
@@ -244,7 +244,7 @@ public final class SteppedApp {
 
     /** The components that exist between start and stop. */
     private record Running(Engine engine, Worker worker) {
-        /** Watermarks are sampled whenever the worker has run out of work. */
+        /** Runs the worker's loop once. If it had no work, reads the progress of upstream tasks and runs it again. */
         boolean stepWorker() {
             return worker.step() || (engine.upstream().refresh() > 0 && worker.step());
         }

@@ -58,7 +58,7 @@ final class Worker {
     /** The heap size of queued input above which each partition is held to an equal share of this size. */
     private static final long INPUT_BUFFER_BYTES = 32L << 20;
 
-    /** In a long round, input is also read between two turns when this time has passed. */
+    /** The time after which the worker polls again between two tasks, rather than waiting until all tasks have run. */
     private static final long READ_INTERVAL_MS = 50;
 
     private final String name;
@@ -285,7 +285,10 @@ final class Worker {
         return busy;
     }
 
-    /** Keeps responses, commits and reading from waiting for the end of a long round. */
+    /**
+     * Handles log responses, due commits and polling between two tasks, so that these need not wait for all tasks to
+     * run.
+     */
     private void betweenTurns() {
         takeResponses();
         commits.commitDue(round);
@@ -368,7 +371,6 @@ final class Worker {
         return mailbox.drain(Runnable::run);
     }
 
-    /** Returns monotonic time. */
     private long nowMs() {
         return services.clock().monotonicMs();
     }
@@ -423,9 +425,11 @@ final class Worker {
     }
 
     /**
-     * A wake-up makes the next poll return nothing, so waking a busy worker for each message would starve its reading.
-     * No message is missed: the worker sets the flag before it checks the mailbox, and a sender posts before it checks
-     * the flag.
+     * Polls the reader, with {@link #blocked} set so that a mailbox message wakes only a waiting worker. A wake-up
+     * makes the next poll return nothing, so waking a busy worker for each message would keep it from reading.
+     *
+     * <p>No message is missed: the worker sets the flag before it checks the mailbox, and a sender posts before it
+     * checks the flag.
      */
     private List<FetchedRecords> poll(Duration timeout) {
         blocked.set(!timeout.isZero());

@@ -77,7 +77,9 @@ public final class TaskTransaction {
     /** The end of the backoff after the last error. */
     private long notBeforeMs = AT_ONCE;
 
-    /** Input offsets of the sealed transaction, until its outcome is known. Null during {@link #commitOutputOnly}. */
+    /**
+     * Input offsets of the committing transaction, until its outcome is known. Null during {@link #commitOutputOnly}.
+     */
     private @Nullable Map<TopicPartition, OffsetAndMetadata> undecided;
 
     private @Nullable RestoreProcess restore;
@@ -326,7 +328,10 @@ public final class TaskTransaction {
         }
     }
 
-    /** Makes the sealed transaction the committed state of the stores and the participant. */
+    /**
+     * Applies a successful commit locally: its store writes and input offsets become the state that a rollback returns
+     * to.
+     */
     private void apply(Map<TopicPartition, OffsetAndMetadata> offsets, Map<TopicPartition, Long> written) {
         Map<TopicPartition, Long> positions = positions(offsets);
         positions.putAll(written);

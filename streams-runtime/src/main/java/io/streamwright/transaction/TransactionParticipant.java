@@ -8,7 +8,6 @@ import org.apache.kafka.common.TopicPartition;
 /** The callbacks through which {@link TaskTransaction} drives its task, on the worker's thread. */
 public interface TransactionParticipant {
 
-    /** Returns the input partitions. */
     Set<TopicPartition> inputs();
 
     /** Forwards the updates that operators cached until the commit, upstream operators first. */

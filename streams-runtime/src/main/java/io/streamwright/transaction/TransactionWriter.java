@@ -92,7 +92,7 @@ final class TransactionWriter {
         return opened;
     }
 
-    /** Returns whether the id was opened since the last call. */
+    /** Returns whether a new producer has been initialized since the last call. */
     boolean takeOpened() {
         boolean taken = !noted && writer != null && writer.isDone() && !writer.isCompletedExceptionally();
         noted |= taken;

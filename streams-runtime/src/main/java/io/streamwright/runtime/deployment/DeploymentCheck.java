@@ -81,9 +81,10 @@ public final class DeploymentCheck {
     }
 
     /**
-     * Records the verified topology, unless the record is up to date. May be repeated after a retriable error.
+     * Writes the descriptions of the verified stores to the {@link DeploymentTopic}, unless it is up to date. May be
+     * repeated after a retriable error.
      *
-     * @throws IncompatibleDeploymentException if another instance has recorded an incompatible one in the meantime
+     * @throws IncompatibleDeploymentException if another instance has recorded incompatible stores in the meantime
      */
     public synchronized void record() {
         if (!needsRecording) {

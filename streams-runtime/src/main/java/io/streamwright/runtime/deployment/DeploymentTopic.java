@@ -80,7 +80,7 @@ public final class DeploymentTopic {
         return stores;
     }
 
-    /** Listing topics needs no ACL, whereas describing one does. */
+    /** Looks for the topic in the list of all topics, because listing needs no ACL, whereas describing a topic does. */
     private boolean exists() {
         return log.topics().names().contains(name());
     }

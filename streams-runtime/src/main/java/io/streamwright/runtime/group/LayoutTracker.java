@@ -29,10 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the application's {@link TaskLayout} in step with the topics and partitions on the log.
+ * Updates the application's {@link TaskLayout}, its tasks and internal topics, when input topics or partitions change.
  *
- * <p>It changes only in a rebalance. The leader decides which topics match the source patterns, and every instance
- * looks up their partitions.
+ * <p>The layout changes only in a rebalance. The group's leader decides which topics match the source patterns, and
+ * every instance looks up their partitions.
  *
  * <p>Thread-safe: one rebalance at a time replaces an immutable snapshot.
  */
@@ -115,7 +115,10 @@ public final class LayoutTracker {
         return tasks().keySet().containsAll(Sets.union(assignment.active(), assignment.standby()));
     }
 
-    /** Returns the best layout for the log as it is now; empty if the topics that are already read no longer fit. */
+    /**
+     * Computes the tasks for the current topics, omitting newly matched topics that conflict with the topology; empty
+     * if the topics that are already read conflict with it.
+     */
     private Optional<Snapshot> propose() {
         Metadata found = lookUp(() -> subscription.matching(topics));
         return tryResolve(found)
@@ -150,7 +153,10 @@ public final class LayoutTracker {
         return result;
     }
 
-    /** A deleted topic keeps its last partition count: the readers report it. */
+    /**
+     * Looks up the partition counts of the input topics. A deleted topic keeps its last count, since consumers report
+     * the deletion.
+     */
     private Metadata lookUp(Supplier<Set<String>> matching) {
         Metadata known = snapshot.metadata();
         try {

@@ -217,7 +217,10 @@ public final class RebalanceParticipant implements GroupParticipant {
         }
     }
 
-    /** The local state behind the participant. Must be thread-safe. */
+    /**
+     * Reports this instance's local state to a rebalance, and prepares the instance for its assignment. Must be
+     * thread-safe.
+     */
     public interface Member {
         /** Returns the sum of the changelog positions of each task with local state, except for those in use. */
         Map<TaskId, Long> positions(Set<TaskId> inUse);

@@ -3,7 +3,7 @@ package io.streamwright.runtime.group;
 import io.streamwright.processor.TaskId;
 import java.util.Set;
 
-/** Owns this instance's tasks on behalf of the group. Must be thread-safe. */
+/** Opens and closes this instance's tasks as rebalances assign and revoke them. Must be thread-safe. */
 public interface TaskHolder {
 
     /** Returns the tasks that no other instance may have yet. */

@@ -88,12 +88,15 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
         }
     }
 
-    /** A crash during the very first transaction leaves only aborted records. */
+    /**
+     * Returns whether a committed record precedes the end offset. A crash during the first transaction leaves only
+     * aborted ones.
+     */
     private boolean hasCommittedRecord(TopicPartition partition, long endOffset) {
         return !CommittedScan.scan(log, partition, endOffset, record -> false);
     }
 
-    /** Another instance may have made the first commit during the check. */
+    /** Checks again for committed offsets, since another instance may have made the first commit in the meantime. */
     private boolean hasOffsetsByNow(Set<TopicPartition> inputs) {
         try {
             return !log.topics().committedOffsets(groupId, inputs).isEmpty();

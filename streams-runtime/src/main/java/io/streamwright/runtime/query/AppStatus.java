@@ -7,7 +7,7 @@ public interface AppStatus {
 
     boolean hasNotStarted();
 
-    /** Returns whether it is closing or closed. */
+    /** Returns whether the application is closing or closed. */
     boolean hasEnded();
 
     /**
@@ -21,6 +21,6 @@ public interface AppStatus {
         }
     }
 
-    /** Returns its id and its state, for messages. */
+    /** Returns the application's id and state, for messages. */
     String describe();
 }

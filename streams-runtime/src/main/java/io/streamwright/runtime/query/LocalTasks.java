@@ -80,7 +80,6 @@ public final class LocalTasks {
                 && !current.active().contains(task);
     }
 
-    /** Returns the latest assignment, if any. */
     Optional<MemberAssignment> assignment() {
         return Optional.ofNullable(assignment);
     }

@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retries the failed steps of the standby and the global loop. Errors of the log are retried as {@link RetryPolicy}
- * allows, and everything else if the uncaught exception handler says so.
+ * Retries failed updates of standby and global stores. Errors of the log are retried as {@link RetryPolicy} allows, and
+ * others if the uncaught exception handler asks for it. A {@link StoreInvariantException} is always fatal.
  *
- * <p>Owner: the loop. Any thread may call {@link #wakeup}.
+ * <p>Confined to the thread that updates the stores. Any thread may call {@link #wakeup}.
  */
 public final class FollowerRetries {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRetries.class);
@@ -47,7 +47,10 @@ public final class FollowerRetries {
         this.pollRetries = RetryPolicy.forPolls(errors);
     }
 
-    /** Runs a step, or waits for up to {@code maxWaitMs} during a backoff. Returns whether the step worked or failed. */
+    /**
+     * Runs {@code step}, or waits for up to {@code maxWaitMs} during a backoff. Returns true if it did any work or
+     * threw.
+     */
     public boolean attempt(BooleanSupplier step, long nowMs, long maxWaitMs) {
         if (nowMs < notBeforeMs) {
             long waitMs = Math.min(nowMs + maxWaitMs, notBeforeMs) - nowMs;
@@ -111,7 +114,7 @@ public final class FollowerRetries {
         }
     }
 
-    /** Returns whether a failure was not to be retried. */
+    /** Returns whether reading has stopped because of a failure that is not retried. */
     public boolean isStopped() {
         return notBeforeMs == STOPPED;
     }

@@ -4,9 +4,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application as its threads see it: they report their readiness, failures and end to it. Thread-safe.
+ * Receives reports from the application's threads when they are ready, fail or end. Thread-safe.
  *
- * <p>The defaults suit an application that has no life cycle, because a test steps it.
+ * <p>The default methods suit the test driver, which has no threads or state transitions.
  */
 public interface Supervisor {
     /** Calls the uncaught exception handler. Returns true to retry; otherwise the application is shutting down. */
@@ -46,6 +46,9 @@ public interface Supervisor {
     /** Keeps the application rebalancing until {@link #ready} is called with each of the names. */
     default void rebalanceUntilReady(Set<String> names) {}
 
-    /** Stops waiting for a thread, a task or the assignment. */
+    /**
+     * Marks the named thread, task or assignment as ready. The application leaves {@code REBALANCING} once all are
+     * ready.
+     */
     default void ready(String name) {}
 }

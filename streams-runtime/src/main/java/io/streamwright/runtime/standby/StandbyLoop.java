@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class StandbyLoop {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyLoop.class);
 
-    /** How often it tries to open a task whose directory is still locked. */
+    /** The interval between attempts to open a task whose state directory is still locked. */
     private static final long OPEN_RETRY_MS = 100;
 
     /** Each rebalance posts a few messages. */

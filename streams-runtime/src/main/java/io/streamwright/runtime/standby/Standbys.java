@@ -20,7 +20,7 @@ public final class Standbys {
         this.support = support;
     }
 
-    /** Returns the name of its thread. */
+    /** Returns the name of the standby thread. */
     public String name() {
         return name;
     }
@@ -73,7 +73,7 @@ public final class Standbys {
         }
     }
 
-    /** Returns whether the calling thread is the loop's. */
+    /** Returns whether the caller runs on the standby thread. */
     public synchronized boolean isCurrent() {
         return loop != null && loop.isCurrent();
     }

@@ -24,7 +24,10 @@ public final class TopicWatcher implements AutoCloseable {
     /** The shortest interval, which suits a log whose metadata is in this process. */
     public static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
-    /** A check that waits for a broker is ended by closing the log client, which follows. */
+    /**
+     * How long {@link #close} waits for the thread. A lookup that is still blocked ends when the log client is closed
+     * afterwards.
+     */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final CountDownLatch closing = new CountDownLatch(1);

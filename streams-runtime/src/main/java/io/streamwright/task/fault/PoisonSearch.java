@@ -27,7 +27,7 @@ public final class PoisonSearch {
     /** Records taken since the last commit. */
     private long taken;
 
-    /** How many of them belong to the committing transaction. */
+    /** How many of the records in {@link #taken} belong to the committing transaction. */
     private long sealed;
 
     private int abortsInARow;

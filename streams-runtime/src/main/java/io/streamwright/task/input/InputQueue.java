@@ -24,7 +24,7 @@ public final class InputQueue {
     private long bytes;
     private int size;
 
-    /** How many of the next records {@link #lookAhead} has passed. */
+    /** How many of the next records {@link #lookAhead} has already covered. */
     private int lookedAhead;
 
     private @Nullable InputRecord head;
@@ -118,7 +118,9 @@ public final class InputQueue {
         return taken;
     }
 
-    /** Returns whether {@link #lookAhead} has passed the next record. */
+    /**
+     * Returns whether the last {@link #lookAhead} covered the next record, so that its state was already prefetched.
+     */
     public boolean hasLookedAhead() {
         return lookedAhead > 0;
     }

@@ -31,7 +31,10 @@ public final class TaskTime {
         }
     }
 
-    /** See {@link io.streamwright.topology.OperatorNotes#inOrderTimeMs}. */
+    /**
+     * Returns stream time, advanced further by records that are ahead of the watermark but taken to be in order. See
+     * {@link io.streamwright.topology.OperatorNotes#inOrderTimeMs}.
+     */
     public long inOrderTime() {
         return Math.max(streamTime, inOrderTime);
     }

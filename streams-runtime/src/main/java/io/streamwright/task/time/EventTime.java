@@ -163,7 +163,10 @@ public final class EventTime {
                 || (!transactionOpen && nowMs >= nextEmptyCommitMs && needsCommit());
     }
 
-    /** Offsets also move past markers and aborted records, which other tasks would take for unread input. */
+    /**
+     * Returns whether input time can advance or offsets have moved. Offsets that moved only past transaction markers
+     * and aborted records need a commit too, or other tasks would take those for unread input.
+     */
     private boolean needsCommit() {
         return inputs.canAdvance() || ((!outputs.isEmpty() || inputs.hasWatermarks()) && offsetSum() != savedOffsetSum);
     }

@@ -18,7 +18,7 @@ final class InputTimes {
     private final List<InputQueue> queues;
     private final boolean advancesWhenIdle;
 
-    /** By input; null where a partition has none. */
+    /** The watermark of each input partition, by index; null where a partition has none. */
     private final @Nullable InputWatermark[] watermarks;
 
     private final @Nullable IdleAdvance[] idleAdvances;

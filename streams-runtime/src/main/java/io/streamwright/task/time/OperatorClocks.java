@@ -163,7 +163,10 @@ public final class OperatorClocks {
             floorMs = timeMs;
         }
 
-        /** See {@link io.streamwright.topology.OperatorNotes#clock}. */
+        /**
+         * Returns the named event-time clock for this node's operator, creating it on first use. See {@link
+         * io.streamwright.topology.OperatorNotes#clock}.
+         */
         public OperatorClock open(String name, long observedMs, LongUnaryOperator earliestResult, Runnable listener) {
             SharedClock clock = OperatorClocks.this.clocks.computeIfAbsent(
                     name, any -> new SharedClock(name, observedMs, earliestResult, this, listener));
