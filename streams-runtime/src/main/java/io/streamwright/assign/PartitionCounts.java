@@ -38,7 +38,7 @@ final class PartitionCounts {
         this.topics = topics;
     }
 
-    /** Finds the counts of all repartition topics; each pass settles at least one more, or none can be settled. */
+    /** Resolves the partition counts of all repartition topics, repeating until no further count can be derived. */
     void resolve() {
         blueprint
                 .repartitionTopics()
@@ -127,12 +127,12 @@ final class PartitionCounts {
                 && fixed.topic().equals(topic);
     }
 
-    /** Empty if one of the inputs is not settled yet. */
+    /** Returns the largest partition count of a sub-topology's inputs; empty if any count is still unknown. */
     private OptionalInt largestInput(SubTopology part) {
         return inputs(part).allMatch(this::isSettled) ? OptionalInt.of(largest(part)) : OptionalInt.empty();
     }
 
-    /** Empty if none of the inputs is settled yet. */
+    /** Returns the largest known partition count of a sub-topology's inputs; empty if none is known yet. */
     private OptionalInt largestSettledInput(SubTopology part) {
         return inputs(part).anyMatch(this::isSettled) ? OptionalInt.of(largest(part)) : OptionalInt.empty();
     }

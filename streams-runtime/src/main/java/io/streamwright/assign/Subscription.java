@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 
 /** The topics whose partitions determine an application's tasks. Immutable. */
 public final class Subscription {
-    /** Ends the name of an application's deployment record. Reset tools, including Kafka's, take it for an internal topic. */
+    /**
+     * The suffix of the topic that records an application's deployed stores. Reset tools, including Kafka's, treat it
+     * as an internal topic.
+     */
     public static final String DEPLOYMENT_TOPIC_SUFFIX = "-streamwright-deployment-changelog";
 
     /** Begins the names of the library's other topics, such as the positions of topic writers. */

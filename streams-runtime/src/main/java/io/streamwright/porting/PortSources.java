@@ -176,7 +176,7 @@ public final class PortSources {
         return manual.isEmpty() ? 0 : 1;
     }
 
-    /** A failed write leaves the original intact. */
+    /** Replaces a file's content through a temporary file, so that a failed write leaves the original intact. */
     private static void replace(Path file, String content) throws IOException {
         Path next = Files.createTempFile(file.getParent(), ".port", null);
         try {

@@ -94,7 +94,10 @@ public final class ApplicationReset {
         return new ApplicationReset(settings, Optional.empty(), start, internalTopics);
     }
 
-    /** Returns a copy that deletes only these internal topics, and the deployment record. */
+    /**
+     * Returns a copy that deletes only these internal topics, and the topic that records the application's deployed
+     * stores.
+     */
     public ApplicationReset deletingOnly(Set<String> topics) {
         return new ApplicationReset(settings, inputTopics, from, Optional.of(topics));
     }
@@ -179,7 +182,10 @@ public final class ApplicationReset {
         }
     }
 
-    /** A crashed instance leaves open transactions, and a topic can be emptied only up to the first of them. */
+    /**
+     * Waits for the open transactions of a crashed instance to end, because a topic can be emptied only up to the first
+     * of them.
+     */
     private void awaitTransactions(LogTopics topics, ResetPlan plan) {
         Set<TopicPartition> partitions = partitions(topics, plan.emptiedTopics());
         for (long waitedMs = 0;

@@ -97,7 +97,10 @@ record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<Stri
             return recorded.computeIfAbsent(id, any -> DeploymentTopic.recordedChangelogs(log, id));
         }
 
-        /** The ACLs of a reset cover longer ids. A shorter one is looked up only if its group is visible. */
+        /**
+         * Returns whether an application with this id has run. The ACLs of a reset cover longer ids; the offsets of a
+         * shorter one are looked up only if its group is visible.
+         */
         private boolean lookUp(String id) {
             boolean mayDescribe = id.startsWith(applicationId) || visibleGroups.contains(id);
             return topics.contains(DeploymentTopic.nameFor(id))

@@ -108,7 +108,7 @@ final class DriverApp implements AutoCloseable {
         }
     }
 
-    /** A topology with a source pattern cannot start until a topic matches. */
+    /** Starts the application, unless one of its source patterns matches no topic yet. */
     private void startIfComplete() {
         if (topics.isComplete(log.topics())) {
             app.start();

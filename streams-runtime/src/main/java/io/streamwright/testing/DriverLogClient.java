@@ -24,7 +24,10 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Shows the driver's log to the application with the offsets of {@link InputOffsets}, which are also the ones committed. */
+/**
+ * Wraps the test driver's log so that the application reads and commits consecutive input offsets, without gaps for
+ * commit markers; see {@link InputOffsets}.
+ */
 final class DriverLogClient implements LogClient {
 
     private final LogClient log;

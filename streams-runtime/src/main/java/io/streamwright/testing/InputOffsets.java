@@ -68,7 +68,10 @@ final class InputOffsets {
                 : of(partition).get((int) offset - 1).logOffset() + 1;
     }
 
-    /** Hides the record that a task takes first from these positions. Returns false if there is none. */
+    /**
+     * Marks the record that a task would process next from these offsets as skipped, so that later polls omit it.
+     * Returns false if there is none.
+     */
     boolean skipNext(Map<TopicPartition, Long> positions) {
         List<Entry> earliest = null;
         int index = 0;

@@ -22,9 +22,15 @@ public enum LogCall {
     APPEND,
     /** {@link io.streamwright.log.TransactionalWriter#addOffsets}. */
     ADD_OFFSETS,
-    /** {@link io.streamwright.log.TransactionalWriter#commit}. It fails its future, and throws nothing. */
+    /**
+     * {@link io.streamwright.log.TransactionalWriter#commit}. An injected exception fails the returned future instead
+     * of being thrown.
+     */
     COMMIT,
-    /** {@link io.streamwright.log.TransactionalWriter#abort}. It fails its future, and throws nothing. */
+    /**
+     * {@link io.streamwright.log.TransactionalWriter#abort}. An injected exception fails the returned future instead of
+     * being thrown.
+     */
     ABORT,
     /** {@link io.streamwright.log.TransactionalWriter#close}. */
     CLOSE_WRITER,

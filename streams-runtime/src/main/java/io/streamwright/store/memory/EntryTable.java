@@ -217,7 +217,7 @@ final class EntryTable {
         return copy(List.of(KeyRange.ALL), keeps);
     }
 
-    /** The same for the entries in some disjoint, ascending ranges. */
+    /** Returns a table of the entries that pass a filter and lie in the given disjoint, ascending key ranges. */
     EntryTable copy(List<KeyRange> ranges, IntPredicate keeps) {
         EntryTable copy = new EntryTable();
         copy.slots = new long[Math.max(MIN_SLOTS, Integer.highestOneBit(entries))];

@@ -75,7 +75,7 @@ final class ResidentEntries {
                 && (completeFrom.length == 0 || (key != null && Arrays.compareUnsigned(completeFrom, key.get()) <= 0));
     }
 
-    /** Scans a complete range, see {@link KeyOrder#scan}. */
+    /** Scans a key range that is entirely in memory; see {@link KeyOrder#scan}. */
     boolean scan(KeyRange range, boolean forward, IntPredicate visitor) {
         scans++;
         return table.order().scan(range, forward, visitor);
@@ -139,7 +139,10 @@ final class ResidentEntries {
         isDirty = false;
     }
 
-    /** Extends the complete range downwards by a few hundred entries. No dropped range may be unwritten. */
+    /**
+     * Loads a few hundred entries from disk, extending downwards the key range that is entirely in memory. Pending
+     * range deletions must have been written to disk.
+     */
     void loadMore(CommittedStore disk) {
         KeyRange missing = new KeyRange(null, completeFrom == null ? null : Bytes.wrap(completeFrom));
         long maxBytes = table.liveBytes() + LOAD_BYTES;

@@ -65,7 +65,10 @@ public final class StateMemory {
     interface Member {
         long evictableBytes();
 
-        /** Lowers {@link #evictableBytes}. A failure is kept for the store's own task. */
+        /**
+         * Frees part of the store's memory. A failure is not thrown here, but at the next write of the store's own
+         * task.
+         */
         void evict();
     }
 }

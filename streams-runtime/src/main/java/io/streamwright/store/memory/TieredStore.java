@@ -30,7 +30,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     private static final int MISSES_PER_LOAD = 16;
     /** Entries are loaded ahead while less than this fraction of the budget is used. */
     private static final double LOAD_BELOW = 0.75;
-    /** The same for a store that has had to evict, which must not load what it has just evicted. */
+    /** Replaces {@link #LOAD_BELOW} once a store has evicted entries, so that it does not load them straight back. */
     private static final double RELOAD_BELOW = 0.25;
 
     private static final int FIRST_SCAN_ENTRIES = 4;
@@ -182,7 +182,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         }
     }
 
-    /** Loads the next entries below the complete range. Needs the write lock. */
+    /** Loads from disk the next entries below the key range that is entirely in memory. Needs the write lock. */
     void loadMore() {
         if (writesBehind() && !resident.isCompleteFrom(null) && accountedBytes < MAX_STORE_BYTES / 4) {
             resident.loadMore(disk);

@@ -37,7 +37,7 @@ public final class DiskSpaceWait implements AutoCloseable {
         return wait;
     }
 
-    /** Repeats a write while it fails for lack of space and may wait. */
+    /** Retries a write that fails on a full disk, as long as the application that called {@link #enable} is running. */
     static void retry(Path taskDirectory, Write write) throws RocksDBException {
         for (long retries = 0; ; retries++) {
             try {

@@ -138,7 +138,10 @@ final class RocksDbStorage implements CommittedStorage {
         return new Checkpoint(Uuid.ZERO_UUID, writtenAtMs, found.position() + commitMarker);
     }
 
-    /** A source topic has all rows of its table, whereas a new changelog has none of them. */
+    /**
+     * Handles a store whose changelog topic has changed. A source topic has all rows of its table, whereas a new
+     * changelog has none.
+     */
     private void changeChangelog(TaskId taskId, StoreLayout layout, StorePosition found) {
         String change =
                 "was written with " + (found.changelog().isEmpty() ? "no changelog" : "changelog " + found.changelog())
@@ -154,7 +157,7 @@ final class RocksDbStorage implements CommittedStorage {
         rebuild(taskId, layout, change);
     }
 
-    /** A changelog is the same with and without headers in the store. */
+    /** Handles a store whose value format has changed. Its changelog format is the same with and without headers. */
     private void changeValueLayout(TaskId taskId, StoreLayout layout, StorePosition found) {
         String change = "holds values laid out as " + found.valueLayout() + ", but the topology asks for "
                 + layout.valueLayout();

@@ -37,11 +37,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     private final VersionedStoreSpec<K, V> spec;
     private final BuiltInVersionedStore supplier;
 
-    /**
-     * Creates an unopened store.
-     *
-     * @throws IllegalArgumentException if the supplier is not built-in
-     */
+    /** Creates an unopened store. */
     public VersionedStore(VersionedStoreSpec<K, V> spec) {
         super(spec);
         this.spec = spec;

@@ -15,7 +15,10 @@ public interface CurrentRecord {
         return new RecordHeaders();
     }
 
-    /** Returns the amount to subtract from the record's timestamp when using it to expire state. */
+    /**
+     * Returns the milliseconds to subtract from the record's timestamp when expiring state, so that state needed by
+     * lagging inputs is kept.
+     */
     default long leadMs() {
         return 0;
     }

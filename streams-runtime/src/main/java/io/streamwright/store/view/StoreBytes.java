@@ -76,7 +76,10 @@ public interface StoreBytes {
 
     boolean isClosed();
 
-    /** See {@link CurrentRecord#leadMs}. */
+    /**
+     * Returns the milliseconds to subtract from the current record's timestamp when expiring state; see {@link
+     * CurrentRecord#leadMs}.
+     */
     default long currentLeadMs() {
         return 0;
     }

@@ -68,7 +68,10 @@ public final class TaskView {
         stores.put(store.name(), store);
     }
 
-    /** Changes committed entries, without a commit. */
+    /**
+     * Changes committed entries under the write lock, as a restore does. The input offsets that queries report stay the
+     * same.
+     */
     public void write(Runnable change) {
         lock.writeLock().lock();
         try {

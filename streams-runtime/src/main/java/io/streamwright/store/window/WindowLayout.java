@@ -146,7 +146,10 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         return Math.max(0, header.observedMs() - spec.retentionMs() + 1);
     }
 
-    /** Returns the time up to which the store is empty; windows between it and {@link #firstLiveMs} wait to be dropped. */
+    /**
+     * Returns the segment boundary before which all windows have been deleted. Windows between it and {@link
+     * #firstLiveMs} have expired but are still stored.
+     */
     public long droppedMs(WindowHeader header) {
         return firstLiveMs(header) / segmentIntervalMs * segmentIntervalMs;
     }
