@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes a topic's settings.
  *
- * @param confirm whether to put unconfirmed settings into effect
+ * @param confirm whether to start enforcing cleanup settings that were stored by a release that ignored them
  * @param reply completes when the change is durable; the old settings delete nothing after that
  */
 public record AlterTopic(

@@ -28,7 +28,9 @@ public record CleanPartition(
         CompletableFuture<Optional<CleanerCheckpoint>> reply)
         implements LogRequest {
 
-    /** A change below the last stable offset. */
+    /**
+     * One change by the cleaner below the last stable offset: deleting or replacing batches, or storing its progress.
+     */
     public sealed interface Step {
         void apply(ProtocolExecutor log, PartitionId id);
     }

@@ -39,7 +39,7 @@ public interface FaultPoints {
         BEFORE_COMPLETE,
         /** Only some acknowledgements are durable. Reached only if steps are written one by one. */
         BETWEEN_ACKNOWLEDGEMENTS,
-        /** It is complete in memory; the last acknowledgement is not stored. */
+        /** The transaction is complete in memory; the last acknowledgement is not stored. */
         COMPLETE_DECIDED,
         /** The transaction is complete but the client has no response yet. Durable if steps are written one by one. */
         AFTER_COMPLETE,

@@ -102,7 +102,7 @@ final class GroupCommit {
         replies.add(new PendingReply(request, reply));
     }
 
-    /** Fails a request after the write, which may hold the reason. */
+    /** Fails a request only after the pending storage write, which may contain the change that caused the rejection. */
     void reject(LogRequest request, KafkaException reason) {
         reply(request, () -> request.fail(reason));
     }

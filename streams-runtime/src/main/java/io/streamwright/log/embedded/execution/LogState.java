@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All state machines of the log.
+ * The embedded log's in-memory state: its transaction coordinator, topics, partitions and groups.
  *
  * <p>Confined to the log's loop, which discards this object after a failed write and rebuilds it from storage.
  */

@@ -1,6 +1,6 @@
 package io.streamwright.log.embedded.execution;
 
-/** How the steps of a transaction are written. */
+/** Whether a transaction's data, outcome and end markers may share a storage write or are written separately. */
 public enum WriteSteps {
     /** One atomic write per iteration of the loop, which is possible because all participants share one storage. */
     TOGETHER,

@@ -104,7 +104,9 @@ public final class LogRepair {
         return byId.values();
     }
 
-    /** An offset past the end would skip the records that are written next. */
+    /**
+     * Caps a committed offset at the repaired partition's end, since a larger one would skip the records written next.
+     */
     private GroupRecord withinLog(GroupRecord.OffsetCommitted record) {
         OffsetAndMetadata offset = record.committed().offset();
         long endOffset = endOffsets.getOrDefault(record.partition(), Long.MAX_VALUE);

@@ -34,7 +34,7 @@ final class PartitionRepair {
     /** Transactions with records and without evidence of a commit. */
     private final Set<TransactionKey> uncommitted = new HashSet<>();
 
-    /** Those of them without evidence of an abort either. */
+    /** The transactions in {@link #uncommitted} without evidence of an abort either. */
     private final Set<TransactionKey> undecided = new HashSet<>();
 
     private PartitionUsage usage = PartitionUsage.EMPTY;

@@ -4,7 +4,10 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
-/** Counts activities in progress, so that they can be drained before the log closes. Thread-safe. */
+/**
+ * Counts requests or transactions in progress, so that closing the log can wait for them and refuse new ones.
+ * Thread-safe.
+ */
 final class Gate {
     // Fair, so that new activities queue behind a drain. A drain holds all permits.
     private final Semaphore permits = new Semaphore(Integer.MAX_VALUE, true);

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to the log's current owner, which is replaced when it is lost.
+ * A connection to whichever process has the embedded log open; it reconnects when the connection is lost.
  *
  * <p>For use by one thread at a time, except for {@link #wakeup}.
  */

@@ -16,7 +16,9 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One period in which this process owns a directory: the open log with its socket server. Thread-safe. */
+/**
+ * The open log and its socket server, for as long as this process holds the lock on the log's directory. Thread-safe.
+ */
 final class Ownership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
@@ -54,7 +56,10 @@ final class Ownership implements AutoCloseable {
         return log;
     }
 
-    /** Returns the gate for direct transactions and backups, which a change of owner would abort. */
+    /**
+     * Returns the gate that counts in-process transactions and backups, which handing the log to another process would
+     * abort.
+     */
     Gate transactions() {
         return transactions;
     }

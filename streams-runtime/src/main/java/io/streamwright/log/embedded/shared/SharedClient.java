@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** A client that works whichever process owns the directory. Thread-safe. */
+/** A client of an embedded log that works whether this process or another has the log's directory open. Thread-safe. */
 final class SharedClient implements LogClient {
     private final Path directory;
     private final Supplier<Connection> connector;
@@ -70,7 +70,10 @@ final class SharedClient implements LogClient {
         return writer;
     }
 
-    /** Pins the log until this client is closed, because a membership would not survive a change of owner. */
+    /**
+     * Joins a group and keeps the log open in this process until this client is closed, because the membership would be
+     * lost if another process took over the log.
+     */
     @Override
     public GroupMembership join(MemberOptions options) {
         checkOpen();

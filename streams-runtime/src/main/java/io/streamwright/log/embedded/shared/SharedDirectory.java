@@ -23,11 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This process's access to a log directory, whichever process owns it.
+ * This process's access to an embedded log that several processes may use.
  *
- * <p>The directory's lock decides who the owner is. An application needs the log in its own process, so it
- * <em>pins</em> it. Any other client connects to the owner's socket, or becomes the owner if there is none. An owner
- * without a pin hands the directory over when an application asks for it, and continues through the socket.
+ * <p>The one process that holds the directory's lock and has the log open is its <em>owner</em>. An application needs
+ * the log in its own process, so it <em>pins</em> it there. Any other client connects to the owner's socket, or becomes
+ * the owner if there is none. An owner without a pin closes the log when an application asks for it, and continues
+ * through that application's socket.
  *
  * <p>Thread-safe: ownership changes under the lock of {@code this}.
  */
@@ -37,10 +38,16 @@ public final class SharedDirectory implements AutoCloseable {
     /** How long a process may hold the lock without listening, while it opens or closes the log. */
     private static final Duration OWNER_TIMEOUT = Duration.ofMinutes(1);
 
-    /** The same for a directory that never had a socket, whose owner is probably an older version. */
+    /**
+     * Replaces {@link #OWNER_TIMEOUT} if the log never had a socket, since an older version then probably holds the
+     * lock.
+     */
     private static final Duration FIRST_OWNER_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long a client that lost its owner leaves the lock to an application that may be starting. */
+    /**
+     * How long a disconnected client waits before it opens the log itself, so that a starting application can open it
+     * first.
+     */
     private static final Duration TAKEOVER_DELAY = Duration.ofMillis(500);
 
     private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(10);
@@ -61,7 +68,7 @@ public final class SharedDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns a client that follows the owner.
+     * Returns a client that sends its requests to whichever process has the log open, and reconnects when that changes.
      *
      * @param opener opens the log in this process, or throws {@link DirectoryInUseException}
      * @param onClose runs once when the client is closed
@@ -131,7 +138,7 @@ public final class SharedDirectory implements AutoCloseable {
         });
     }
 
-    /** Becomes the owner, or pauses before the next attempt. */
+    /** Opens the log in this process, or pauses before the next attempt if its directory is locked. */
     private void tryToOwn(Supplier<ServedLog> opener, long startNanos, @Nullable Exception unreachable) {
         try {
             ownership = new Ownership(socket, opener.get(), this::handOver);

@@ -25,7 +25,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * A reader that keeps its own positions, and so continues when the owner of the log changes.
+ * A reader that keeps its own positions, and so continues when another process takes over the embedded log.
  *
  * <p>Confined to the first thread that uses it, except for {@link #wakeup} and {@link #close}.
  */

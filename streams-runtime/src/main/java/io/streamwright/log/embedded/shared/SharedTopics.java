@@ -17,7 +17,9 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Sends admin operations to the owner of the log. Thread-safe: each call has its own connection. */
+/**
+ * Sends admin operations to the process that has the embedded log open. Thread-safe: each call has its own connection.
+ */
 record SharedTopics(Supplier<Connection> connector) implements LogTopics {
     @Override
     public Set<String> names() {

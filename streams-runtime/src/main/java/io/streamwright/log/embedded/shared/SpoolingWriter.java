@@ -24,12 +24,13 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A writer that keeps a transaction to itself until the commit, which blocks while it sends it. A slow client therefore
- * holds up no reader, and the transaction can be sent again to a new owner. The log's objections to a record surface in
- * the commit.
+ * A writer that buffers a whole transaction, and sends it to the process that has the embedded log open in a blocking
+ * commit. A slow client therefore blocks no reader, and the transaction can be resent if another process takes over the
+ * log. A record that the log rejects fails the commit.
  *
- * <p>If the response to a commit is lost, resuming the producer decides the transaction, and the coordinator's last
- * committed epoch tells how. The {@link CommitResult} of a commit that is confirmed this way has no offsets.
+ * <p>If the response to a commit is lost, resuming the producer ends the transaction, and the coordinator's last
+ * committed epoch tells whether it committed. The {@link CommitResult} of a commit that is confirmed this way has no
+ * offsets.
  *
  * <p>For use by one thread at a time.
  */

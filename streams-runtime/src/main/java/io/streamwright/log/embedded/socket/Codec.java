@@ -11,7 +11,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** The encoding of one type in a frame. */
+/** Serializes and deserializes one type in the requests and responses of the embedded log's socket protocol. */
 record Codec<T>(BiConsumer<Encoder, T> writer, Function<Decoder, T> reader) {
     static final Codec<Integer> INT = new Codec<>(Encoder::writeInt, Decoder::readInt);
     static final Codec<Long> LONG = new Codec<>(Encoder::writeLong, Decoder::readLong);

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
-/** The owner of the log has closed the connection, or has died. */
+/** Thrown when the process that has the embedded log open has closed the connection or died. */
 public final class ConnectionLostException extends RetriableException {
     private static final long serialVersionUID = 1L;
 

@@ -116,7 +116,10 @@ public final class Request<A, R> {
     public static final Request<None, CommitResult> COMMIT = define(
             36, NONE, OFFSETS.as(CommitResult::nextOffsets, CommitResult::new), (session, none) -> session.commit());
 
-    /** Asks the owner to release the directory. It closes the connection if it does, and responds with an error if not. */
+    /**
+     * Asks the process that has the log open to close it and unlock its directory. That process closes the connection
+     * if it does, and responds with an error if not.
+     */
     public static final Request<None, None> HAND_OVER = action(40, NONE, (session, none) -> session.handOver());
 
     private final int code;
