@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** The metadata that DSL stores keep with each value (KIP-1285). */
 public enum DslStoreFormat {
-    /** Nothing. */
+    /** Only the value, without timestamp or headers. */
     PLAIN("PLAIN"),
 
     /** The value's timestamp. */
@@ -13,7 +13,7 @@ public enum DslStoreFormat {
     /** Record headers (KIP-1271), and the value's timestamp; a session has its end in its key. */
     HEADERS("HEADERS");
 
-    /** The format as settings have it. */
+    /** The format's name, in upper case. */
     public final String name;
 
     DslStoreFormat(String name) {

@@ -4,10 +4,10 @@ import java.util.Locale;
 
 /** How the instances of an application share its tasks, as {@code group.protocol} has it (KIP-1071). */
 public enum GroupProtocol {
-    /** An instance that leads the group gives the tasks out. */
+    /** The instance that is the group leader assigns the tasks. */
     CLASSIC("CLASSIC"),
 
-    /** The brokers give the tasks out. */
+    /** The brokers assign the tasks. Accepted as a setting, but the classic protocol is always used. */
     STREAMS("STREAMS");
 
     /** The protocol's name, in upper case. */

@@ -39,9 +39,10 @@ public record KafkaClientSettings(String address, Map<String, ?> config) {
     }
 
     /**
-     * Returns the settings of a consumer of bytes that reads what is committed, and commits nothing.
+     * Returns the settings of a read-committed byte-array consumer that does not commit offsets automatically.
      *
-     * @param specialPrefix of the settings that go before those of all consumers
+     * @param specialPrefix a prefix, such as {@code restore.consumer.}, whose settings override those under {@code
+     *     consumer.}
      */
     public Map<String, Object> consumer(String clientId, String specialPrefix) {
         Map<String, Object> settings =
@@ -58,7 +59,7 @@ public record KafkaClientSettings(String address, Map<String, ?> config) {
         return settings;
     }
 
-    /** Returns the settings of a consumer that is told what to read, and belongs to no group. */
+    /** Returns the settings of a consumer without a group, whose partitions are assigned manually. */
     public Map<String, Object> loneConsumer(String clientId, String specialPrefix) {
         Map<String, Object> settings = consumer(clientId, specialPrefix);
         settings.remove(ConsumerConfig.GROUP_ID_CONFIG);

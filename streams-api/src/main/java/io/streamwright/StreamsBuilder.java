@@ -63,7 +63,7 @@ public class StreamsBuilder {
         return new Topology(topologyConfigs);
     }
 
-    /** Reads a topic as a stream, as configured. */
+    /** Reads a topic as a stream, with the default serdes, timestamp extractor and offset reset. */
     public <K extends @Nullable Object, V extends @Nullable Object> KStream<K, V> stream(String topic) {
         return stream(List.of(requireNonNull(topic, "topic cannot be null")));
     }
@@ -74,7 +74,7 @@ public class StreamsBuilder {
         return stream(List.of(requireNonNull(topic, "topic cannot be null")), consumed);
     }
 
-    /** Reads topics as one stream, as configured. */
+    /** Reads topics as one stream, with the default serdes, timestamp extractor and offset reset. */
     public <K extends @Nullable Object, V extends @Nullable Object> KStream<K, V> stream(Collection<String> topics) {
         return stream(topics, Consumed.with(null, null));
     }
@@ -100,7 +100,7 @@ public class StreamsBuilder {
         return dsl.stream(distinct, requireNonNull(consumed, "consumed cannot be null"));
     }
 
-    /** Reads all topics whose names match as one stream, as configured. */
+    /** Reads all matching topics as one stream, with the default serdes, timestamp extractor and offset reset. */
     public <K extends @Nullable Object, V extends @Nullable Object> KStream<K, V> stream(Pattern topicPattern) {
         return stream(topicPattern, Consumed.with(null, null));
     }
@@ -133,7 +133,7 @@ public class StreamsBuilder {
                 requireNonNull(materialized, "materialized cannot be null"));
     }
 
-    /** Reads a topic as a table, as configured. */
+    /** Reads a topic as a table, with the default serdes, timestamp extractor and offset reset. */
     public <K extends @Nullable Object, V extends @Nullable Object> KTable<K, V> table(String topic) {
         return table(topic, Consumed.with(null, null));
     }

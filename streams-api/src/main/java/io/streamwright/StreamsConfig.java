@@ -49,7 +49,7 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String APPLICATION_ID_CONFIG = "application.id";
 
-    /** How many workers this instance runs. Number; default 1. */
+    /** The number of stream threads (workers) in this instance. Default 1. */
     public static final String NUM_STREAM_THREADS_CONFIG = "num.stream.threads";
 
     /**
@@ -185,8 +185,8 @@ public class StreamsConfig extends AbstractConfig {
             "ensure.explicit.internal.resource.naming";
 
     /**
-     * Stores that may start although the deployment check finds them incompatible with their existing state. Their results may be
-     * incomplete. List of store names; default: none.
+     * Stores with which the application may start although the topology has changed in a way that is incompatible with
+     * their existing state. Their results may be incomplete. List of store names; default: none.
      */
     public static final String DEPLOYMENT_ACCEPTED_CHANGES_CONFIG = "deployment.accepted.changes";
 
@@ -199,7 +199,7 @@ public class StreamsConfig extends AbstractConfig {
     /** The version of the built-in metrics. Only the default, {@link #METRICS_LATEST}, is supported. */
     public static final String BUILT_IN_METRICS_VERSION_CONFIG = "built.in.metrics.version";
 
-    /** The names of metrics as they are now. */
+    /** The only supported value of {@link #BUILT_IN_METRICS_VERSION_CONFIG}. */
     public static final String METRICS_LATEST = "latest";
 
     // ---- state stores
@@ -283,10 +283,16 @@ public class StreamsConfig extends AbstractConfig {
 
     // ---- event time
 
-    /** Whether time behind a repartition follows the slowest upstream task. Default true; false behaves as Kafka Streams. */
+    /**
+     * Whether stream time downstream of a repartition topic advances only as fast as the slowest task that writes the
+     * topic. Default true; false behaves as Kafka Streams.
+     */
     public static final String WATERMARKS_ENABLED_CONFIG = "watermarks.enabled";
 
-    /** How long an upstream task without unread input or output holds time back. Milliseconds; default 1,000. */
+    /**
+     * How long stream time downstream of a repartition topic waits for an idle upstream task, one without unread input
+     * or output. Milliseconds; default 1,000.
+     */
     public static final String WATERMARK_IDLE_MS_CONFIG = "watermark.idle.ms";
 
     /**
@@ -446,10 +452,13 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String RACK_AWARE_ASSIGNMENT_STRATEGY_CONFIG = "rack.aware.assignment.strategy";
 
-    /** What traffic between racks costs (KIP-925). Number; default: the assignor's. */
+    /**
+     * The cost that rack-aware assignment gives to reading a partition across racks (KIP-925). The default depends on
+     * the assignor.
+     */
     public static final String RACK_AWARE_ASSIGNMENT_TRAFFIC_COST_CONFIG = "rack.aware.assignment.traffic_cost";
 
-    /** What it costs to move a task (KIP-925). Number; default: the assignor's. */
+    /** The cost that rack-aware assignment gives to moving a task (KIP-925). The default depends on the assignor. */
     public static final String RACK_AWARE_ASSIGNMENT_NON_OVERLAP_COST_CONFIG = "rack.aware.assignment.non_overlap_cost";
 
     /** Disables rack-aware assignment. */
@@ -847,7 +856,7 @@ public class StreamsConfig extends AbstractConfig {
         return getConfiguredInstances(METRIC_REPORTER_CLASSES_CONFIG, MetricsReporter.class);
     }
 
-    /** Returns when a task's transaction has to end. */
+    /** Returns the commit interval, the transaction timeout and the limit on uncommitted state. */
     public CommitLimits commitLimits() {
         return commitLimits;
     }

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** The endpoint, stores and partitions of one application instance. Immutable. */
 public interface StreamsMetadata {
 
-    /** Returns where it takes requests; {@link HostInfo#unavailable()} if it has not set {@code application.server}. */
+    /**
+     * Returns the instance's query endpoint; {@link HostInfo#unavailable()} if it has not set {@code
+     * application.server}.
+     */
     HostInfo hostInfo();
 
     /** Returns the names of the stores of its tasks. */

@@ -15,15 +15,14 @@ public interface StreamsMetrics {
     Map<MetricName, ? extends Metric> metrics();
 
     /**
-     * Adds a sensor with the average and maximum of what it records, which is meant to be a latency, and with the rate and number of
-     * records. They stand in group {@code stream-<scopeName>-metrics}, tagged with the calling thread, and with the entity as
-     * {@code <scopeName>-id}.
+     * Adds a sensor for an operation's average and maximum latency, rate and total count. Its metrics are in group
+     * {@code stream-<scopeName>-metrics}, tagged with the calling thread.
      *
-     * @param scopeName what kind of thing is measured
-     * @param entityName which one
-     * @param operationName what it does: the first part of the metrics' names
-     * @param recordingLevel from which {@code metrics.recording.level} on it is recorded
-     * @param tags more tags: key and value in turns
+     * @param scopeName the kind of component that is measured
+     * @param entityName the component's name, used as the value of the {@code <scopeName>-id} tag
+     * @param operationName the prefix of the metric names
+     * @param recordingLevel the least detailed {@code metrics.recording.level} at which the sensor records
+     * @param tags additional tags, as alternating keys and values
      * @throws IllegalArgumentException if {@code tags} has an odd length
      */
     Sensor addLatencyRateTotalSensor(

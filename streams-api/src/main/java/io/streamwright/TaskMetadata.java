@@ -19,10 +19,13 @@ public interface TaskMetadata {
     /** Returns the committed offset of each input partition that has one. */
     Map<TopicPartition, Long> committedOffsets();
 
-    /** Returns by partition the end of what is committed on the log. */
+    /** Returns the end offset of the committed records in each input partition. */
     Map<TopicPartition, Long> endOffsets();
 
-    /** Returns since when the task has been waiting for a partition that has run dry, in ms since the epoch; empty if it is not known. */
+    /**
+     * Returns when the task began to wait for an empty input partition, in ms since the epoch; empty if it is not
+     * known.
+     */
     Optional<Long> timeCurrentIdlingStarted();
 
     @Override

@@ -42,7 +42,7 @@ public final class TopologyConfig extends AbstractConfig {
     /** The configured record cache size in bytes; 0 makes tables forward every update. */
     public final long cacheSize;
 
-    /** How long a task waits for input partitions that have run dry, in milliseconds. */
+    /** How long a task waits for empty input partitions in order to process by timestamp, in milliseconds. */
     public final long maxTaskIdleMs;
 
     /** How long a task may repeat failed calls without progress before it fails, in milliseconds. */
@@ -160,14 +160,14 @@ public final class TopologyConfig extends AbstractConfig {
         return new TaskConfig(this);
     }
 
-    /** Returns the settings of the application that runs the topology, with what the topology replaces. */
+    /** Returns the application's configuration with this topology's overrides applied. */
     StreamsConfig over(StreamsConfig application) {
         return overrides.over(application);
     }
 
     /** The task-level settings of a topology. Immutable. */
     public static class TaskConfig {
-        /** How long a task waits for input partitions that have run dry, in milliseconds. */
+        /** How long a task waits for empty input partitions in order to process by timestamp, in milliseconds. */
         public final long maxTaskIdleMs;
 
         /** How long a task may repeat failed calls without progress before it fails, in milliseconds. */
@@ -182,7 +182,7 @@ public final class TopologyConfig extends AbstractConfig {
         /** Decides about records that cannot be deserialized. */
         public final DeserializationExceptionHandler deserializationExceptionHandler;
 
-        /** Decides when a processor throws. */
+        /** The handler for exceptions that a processor throws. */
         public final ProcessingExceptionHandler processingExceptionHandler;
 
         /** Always true. */

@@ -38,7 +38,7 @@ public interface TopologyDescription {
         int id();
     }
 
-    /** One node. */
+    /** A source, processor or sink of the topology, with its upstream and downstream nodes. */
     interface Node {
         /** Returns the name, unique within the topology. */
         String name();
@@ -73,7 +73,7 @@ public interface TopologyDescription {
         @Nullable
         String topic();
 
-        /** Returns what chooses the topic of each record; null if all go to one topic. */
+        /** Returns the extractor that chooses each record's topic; null if all records go to one topic. */
         @Nullable
         TopicNameExtractor<?, ?> topicNameExtractor();
     }

@@ -32,7 +32,7 @@ final class PlanRecorder {
 
     private final Map<Integer, PlanNode> nodes = new LinkedHashMap<>();
 
-    /** The repartition step shared by a stream's unnamed joins, by the stream's node id. */
+    /** The repartition node shared by a stream's unnamed joins, by the stream's node id. */
     private final Map<Integer, Repartition> joined = new HashMap<>();
 
     /** The location in user code that created each node, by node name. */
@@ -61,7 +61,7 @@ final class PlanRecorder {
         return made;
     }
 
-    /** Records that a further operator uses a repartition step. Returns the step. */
+    /** Records that another operator reads a repartition topic, and returns the updated plan node. */
     Repartition useAgain(Repartition repartition) {
         Repartition used = repartition.withTurn(nextId++);
         nodes.put(used.id(), used);

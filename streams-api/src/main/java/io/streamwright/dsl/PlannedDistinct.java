@@ -29,9 +29,9 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
     private static final long LONGEST_MS = Long.MAX_VALUE / 4;
 
     /**
-     * Checks the window.
+     * Validates the deduplication window and creates the operator's description.
      *
-     * @throws IllegalArgumentException if it is shorter than a millisecond, or longer than a store can keep
+     * @throws IllegalArgumentException if the window is shorter than a millisecond, or longer than a store can keep
      */
     static <K extends @Nullable Object, V extends @Nullable Object> PlannedDistinct<K, V> of(
             PlannedStream<K, V> stream, Duration window) {

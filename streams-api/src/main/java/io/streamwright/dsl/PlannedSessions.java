@@ -120,7 +120,7 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
                 timeMs -> timeMs + 1);
     }
 
-    /** As {@code Windowing.definition()}. */
+    /** Describes the session gap. The text is stored, and compared with that of later deployments. */
     static String definition(SessionWindows windows) {
         return "gap " + windows.inactivityGap() + " ms";
     }

@@ -487,7 +487,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         return new NamedSettings(requireNonNull(named, "named cannot be null")).name();
     }
 
-    /** Returns the output of a step on this stream. */
+    /** Returns the stream that an operator applied to this stream produces. */
     <KOut extends @Nullable Object, VOut extends @Nullable Object> PlannedStream<KOut, VOut> after(
             StreamStep step, SerdePair<KOut, VOut> known, boolean keysChanged) {
         return new PlannedStream<>(recorder, step.id(), step.name(), known, keysChanged);

@@ -42,7 +42,9 @@ final class SharedStores {
         }
     }
 
-    /** Returns the builders of the stores that a step uses as a part of an operator. */
+    /**
+     * Returns the builder of the store that a node shares with the rest of its join or cogroup; empty if it has none.
+     */
     List<StoreBuilder<?>> of(StreamStep step) {
         Materialization store = ofSteps.get(step.id());
         return store == null ? List.of() : List.of(builder(store));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeadLetters {
 
-    /** Makes none. */
+    /** Creates no dead letters; used when no dead letter topic is configured. */
     static final DeadLetters NONE = new DeadLetters(null);
 
     private static final String PREFIX = "__streams.errors.";
@@ -27,7 +27,7 @@ final class DeadLetters {
         this.topic = topic;
     }
 
-    /** Makes them for the topic that the application's settings name; none if they name no topic. */
+    /** Returns an instance for the configured dead letter topic, or {@link #NONE} if there is none. */
     static DeadLetters configuredBy(Map<String, ?> configs) {
         Object topic = configs.get(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG);
         return topic == null ? NONE : new DeadLetters(topic.toString());

@@ -12,7 +12,7 @@ final class ErrorWrappers {
 
     private ErrorWrappers() {}
 
-    /** Returns the first of the error and its causes that is no wrapper, or the last that there is. */
+    /** Returns the first exception in the cause chain that is not a generic wrapper, or else the last one reached. */
     static Throwable unwrap(Throwable error) {
         Throwable current = error;
         for (int i = 0; i < MAX_WRAPPERS && isWrapper(current); i++) {

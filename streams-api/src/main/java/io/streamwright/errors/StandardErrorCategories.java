@@ -75,11 +75,11 @@ import org.apache.kafka.common.errors.UnsupportedForMessageFormatException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * The table of exceptions: for each the category, by the side of the transaction that raised it.
+ * Maps each exception class to its error category, depending on whether a send or a transaction call raised it.
  *
- * <p>The exceptions that KIP-1050 lists have the category of its final version. The others follow its reasoning: what a later
- * attempt may cure is retried, what names a setting or a permission is configuration, what costs the producer its identity or its
- * group needs a new producer. Immutable.
+ * <p>The exceptions that KIP-1050 lists have the category of its final version. The others follow its reasoning:
+ * transient errors are retried, invalid settings and missing permissions are configuration errors, and the loss of the
+ * producer's identity or group membership requires a new producer.
  */
 final class StandardErrorCategories {
     private StandardErrorCategories() {}
