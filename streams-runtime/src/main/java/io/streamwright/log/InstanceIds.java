@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A snapshot of the client instance ids.
+ * A snapshot of the ids under which brokers collect the metrics of an application's Kafka clients (KIP-714).
  *
  * @param admin the admin client's id; empty if it has none
  * @param consumers consumer ids by {@code client.id}

@@ -10,7 +10,10 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
-/** Hides how Kafka's exceptions differ between supported client versions. For internal use. */
+/**
+ * Creates and classifies Kafka exceptions in a way that works on every supported kafka-clients version. For internal
+ * use.
+ */
 public final class LogErrors {
     private LogErrors() {}
 
@@ -21,7 +24,10 @@ public final class LogErrors {
         return error;
     }
 
-    /** Returns whether the producer has lost its identity. Older clients have no common superclass for these. */
+    /**
+     * Returns whether the producer's id or epoch is no longer valid. Older clients have no common superclass for these
+     * errors.
+     */
     static boolean isFenced(Throwable error) {
         return error instanceof ProducerFencedException
                 || error instanceof InvalidProducerEpochException

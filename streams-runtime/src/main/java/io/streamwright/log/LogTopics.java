@@ -86,7 +86,8 @@ public interface LogTopics {
     }
 
     /**
-     * Puts a topic's {@link #unconfirmedConfig} into effect, which may delete records at once.
+     * Starts enforcing the compaction and retention settings that {@link #unconfirmedConfig} returns, which may delete
+     * records at once.
      *
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if a setting is invalid; alter it first
      */

@@ -23,12 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the position of a {@link TopicWriter} in the writer's transactions.
+ * Stores how far a {@link TopicWriter} has copied its source, such as a file position, in the writer's transactions.
  *
- * <p>The position is the metadata of a committed offset. Where offsets expire, a copy goes to a compacted topic, which is
- * read only if the offset is missing. Its key includes the topic id, so that a recreated topic starts without positions.
+ * <p>The position is the metadata of a committed offset. Where offsets expire, a copy goes to a compacted topic, which
+ * is read only if the offset is missing. Its key includes the topic id, so that a recreated topic starts without
+ * positions.
  *
- * <p>Owner: the writer.
+ * <p>Confined to the writer's thread.
  */
 final class WriterPosition {
     private static final Logger LOG = LoggerFactory.getLogger(WriterPosition.class);
@@ -43,7 +44,7 @@ final class WriterPosition {
     private final String writerId;
     private final TopicPartition offsetKey;
     private final TopicPartition backup;
-    /** Empty if no copy is kept. */
+    /** The record key of this writer's position in the compacted backup topic; empty if no copy is kept there. */
     private final Supplier<Optional<byte[]>> backupKey = Suppliers.memoize(this::openBackup);
 
     private boolean hasCommitted;

@@ -108,7 +108,7 @@ public final class WriterCallOrder<T> {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Ends a transaction that the log has not seen. */
+    /** Ends a transaction locally, when the log holds nothing of it to commit or abort. */
     public void endEmpty() {
         transaction = null;
     }

@@ -55,7 +55,7 @@ final class DeletedTopics {
     }
 
     /**
-     * Handles the last response, and sends another request when one is due.
+     * Checks the last topic descriptions from the broker, and requests new ones when they are due. Does not block.
      *
      * @throws UnknownTopicOrPartitionException naming all deleted topics
      * @throws InvalidTopicException if a position was carried over into a recreated topic
@@ -77,7 +77,7 @@ final class DeletedTopics {
         }
     }
 
-    /** Forgets partitions whose positions were given up. */
+    /** Stops tracking the topic ids of partitions that were unassigned or whose positions were out of range. */
     void forget(Set<TopicPartition> partitions) {
         ids.keySet().removeAll(partitions);
         suspects.removeAll(partitions);

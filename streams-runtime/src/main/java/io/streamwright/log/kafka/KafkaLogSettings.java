@@ -122,7 +122,10 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
                 Math.max(bufferBytes, Math.max(batchBytes, maxRequestBytes(producer))));
     }
 
-    /** Returns the size of a producer's {@link SendWindow}. */
+    /**
+     * Returns about how many unacknowledged bytes a producer may have; {@link SendWindow#UNLIMITED} if {@code
+     * buffer.memory} bounds them.
+     */
     long sendWindowBytes(ProducerSizing sizing) {
         Map<String, Object> configured = clients().producer(clientName());
         boolean bufferIsTheBound = configured.containsKey(ProducerConfig.BUFFER_MEMORY_CONFIG)

@@ -41,7 +41,7 @@ final class OpenTransaction {
         return startNanos != null && nowNanos - startNanos > nanos;
     }
 
-    /** Returns null before the first record for the partition. */
+    /** Returns the partition's record limits and send callback; null before the transaction's first record for it. */
     @Nullable
     Destination destination(TopicPartition partition) {
         return destinations.get(partition);
@@ -85,7 +85,10 @@ final class OpenTransaction {
         calls = withLast;
     }
 
-    /** Called after the commit, when no more destinations are added and all records are acknowledged. */
+    /**
+     * Returns the offset after the last record in each written partition. Call it after the commit, when all records
+     * are acknowledged.
+     */
     CommitResult result() {
         Map<TopicPartition, Long> nextOffsets = new HashMap<>();
         destinations.forEach((partition, destination) -> {

@@ -17,12 +17,15 @@ record ProducerSizing(long heapBytes, int producers, OptionalInt partitions, int
     private static final int CLIENT_DEFAULT_BATCH_BYTES = 16 << 10;
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
-    /** Returns this producer's part of the budget. */
+    /** Returns this producer's equal share of the buffer memory for all producers, at most 32 MiB. */
     long shareBytes() {
         return Math.min(MAX_SHARE_BYTES, Math.min(MAX_BUDGET_BYTES, heapBytes / 8) / producers);
     }
 
-    /** A producer allocates each batch in full, so every partition needs room for an open batch and one in flight. */
+    /**
+     * Returns the {@code batch.size} for a buffer size. A producer allocates each batch in full, so every partition
+     * needs room for an open batch and one in flight.
+     */
     int batchBytes(long bufferBytes) {
         long fitting = bufferBytes / (2L * Math.max(2, partitions.orElse(0)));
         int largest = partitions.isPresent() ? MAX_BATCH_BYTES : CLIENT_DEFAULT_BATCH_BYTES;

@@ -34,14 +34,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Owner: the writer. The producer's thread reports rejections, and touches only concurrent fields.
  */
 final class RecordValidation {
-    /** No record is refused by older topic settings, which may have been corrected since. */
+    /**
+     * Cached topic settings older than this are reloaded before a record is rejected, since they may have been
+     * corrected.
+     */
     private static final long MAX_SETTINGS_AGE_MS = 1_000;
 
     private static final long FINGERPRINTING_MS = Duration.ofMinutes(5).toMillis();
     private static final long REJECTION_VALID_MS = Duration.ofMinutes(1).toMillis();
     private static final int MAX_REJECTIONS = 20_000;
 
-    /** Per transaction. The rejected batch fails first, so the first failures are the likely culprits. */
+    /**
+     * How many failed records per transaction are remembered, to be resent alone. The rejected batch fails first, so
+     * the first failures most likely include the invalid record.
+     */
     private static final int MAX_NEW_SUSPECTS = 100;
 
     private final RecordLimits limits;
@@ -65,7 +71,10 @@ final class RecordValidation {
         this.clock = clock;
     }
 
-    /** The valid records of a rejected batch get a plain exception, which only its text identifies. */
+    /**
+     * Returns whether a send failed because its batch had an invalid record. The batch's valid records get a plain
+     * exception, which only its text identifies.
+     */
     static boolean isRejectedBatch(Exception failure) {
         return isInvalidRecord(failure)
                 || (failure.getClass() == KafkaException.class
@@ -115,7 +124,8 @@ final class RecordValidation {
     }
 
     /**
-     * Sends a record. For a suspect, this waits for the broker.
+     * Sends a record. One that failed as invalid in an earlier attempt is sent in its own batch, and this call waits
+     * for the broker.
      *
      * @throws RecordRejectedException if the broker has just rejected an identical record
      */
@@ -151,7 +161,10 @@ final class RecordValidation {
         };
     }
 
-    /** Leaves out the partition, which varies between attempts for a record without a key. */
+    /**
+     * Hashes a record to recognize it when the transaction is retried. Omits the partition, which varies between
+     * attempts for a record without a key.
+     */
     private static HashCode fingerprint(ProducerRecord<byte[], byte[]> record) {
         Hasher hasher = Hashing.murmur3_128().newHasher();
         hasher.putUnencodedChars(record.topic()).putLong(record.timestamp());

@@ -38,7 +38,10 @@ final class GroupOffsets {
     private final Map<TopicPartition, WrittenOffset> committed = new HashMap<>();
     private final NavigableMap<Long, GroupProducer> producers = new TreeMap<>();
     private int coordinatorEpoch;
-    /** Above every position in use. After recovery it may be lower than it was: positions are compared, never counted. */
+    /**
+     * The next number for ordering offset writes, above all in use. Recovery may lower it, since only the order
+     * matters.
+     */
     private long nextPosition;
 
     GroupOffsets(String groupId) {

@@ -42,7 +42,10 @@ public record CleanerCheckpoint(
         return new CleanerCheckpoint(droppedOffset, exactRemovedBytes, true, cleanOffset, exactCleanBytes, tombstones);
     }
 
-    /** Returns the checkpoint within a pass. The dirty bytes do not shrink, so an interrupted pass stays due. */
+    /**
+     * Returns the checkpoint after an unfinished compaction has removed some bytes. They are deducted from the
+     * compacted bytes, so an interrupted compaction stays due.
+     */
     public CleanerCheckpoint shrunkBy(long bytes) {
         return new CleanerCheckpoint(
                 droppedOffset,

@@ -4,7 +4,8 @@ import io.streamwright.log.embedded.protocol.FieldReader;
 import io.streamwright.log.embedded.protocol.FieldWriter;
 
 /**
- * The figures by which a partition is cleaned. They are stored with each of its snapshots.
+ * A partition's size, newest timestamp and cleaner progress, which decide when retention and compaction run. Stored
+ * with each partition snapshot.
  *
  * @param appendedBytes the size of all batches that were ever appended
  * @param maxTimestamp the largest timestamp of their records

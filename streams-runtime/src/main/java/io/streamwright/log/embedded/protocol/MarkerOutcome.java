@@ -1,6 +1,6 @@
 package io.streamwright.log.embedded.protocol;
 
-/** A participant's response to a marker. */
+/** A partition's or consumer group's response to a transaction's end marker. */
 public sealed interface MarkerOutcome {
 
     /** Returns whether the participant has ended the transaction, now or before, so that it counts as acknowledged. */

@@ -20,7 +20,7 @@ public record ProducerIdentity(long producerId, long epoch) {
         return new TransactionKey(producerId, epoch);
     }
 
-    /** Returns the identity that follows. */
+    /** Returns the same producer id with the next epoch. */
     public ProducerIdentity next() {
         return new ProducerIdentity(producerId, epoch + 1);
     }

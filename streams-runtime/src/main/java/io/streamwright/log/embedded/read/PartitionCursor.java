@@ -127,7 +127,10 @@ final class PartitionCursor {
         }
     }
 
-    /** Storage may lack a visible offset only if the log's start has passed it since. */
+    /**
+     * Returns the exception for a batch missing from storage: corruption, unless the topic was deleted or the log start
+     * offset has passed the position.
+     */
     private KafkaException missingBatch() {
         if (view.isDeleted()) {
             return deleted();

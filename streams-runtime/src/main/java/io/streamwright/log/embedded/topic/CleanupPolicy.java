@@ -32,7 +32,10 @@ public record CleanupPolicy(
             long maxLagMs,
             long tombstoneRetentionMs) {}
 
-    /** Returns the policy of a topic whose settings are confirmed. */
+    /**
+     * Derives the policy from a topic's retention and compaction settings. Only for a topic whose settings are to be
+     * enforced.
+     */
     public static CleanupPolicy of(TopicSpec topic) {
         if (TopicSettings.deleting(topic).isEmpty()) {
             return KEEP_ALL;
