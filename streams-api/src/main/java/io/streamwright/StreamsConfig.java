@@ -338,7 +338,7 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String EMBEDDED_FLUSH_CONFIG = "embedded.flush";
 
-    /** Whether the embedded log creates missing topics that the topology uses. Default true. */
+    /** Whether the embedded log creates missing output topics. Default true. */
     public static final String EMBEDDED_AUTO_CREATE_TOPICS_CONFIG = "embedded.auto.create.topics";
 
     /** The partition count of automatically created topics. Default 1. */

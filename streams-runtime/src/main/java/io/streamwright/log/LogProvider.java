@@ -23,7 +23,7 @@ public interface LogProvider {
      * @param address as in {@code bootstrap.servers}, for example {@code embedded:./data}
      * @param config settings by name; unknown ones are ignored
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the address or a setting is unusable, for
-     *     example because another process has locked the directory
+     *     example because another application has the directory open
      */
     LogClient open(String address, Map<String, ?> config);
 }

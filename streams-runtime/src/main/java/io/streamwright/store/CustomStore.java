@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>Its writes cannot be rolled back, so an abort replaces the instance. Towards the task it is backed by an ordinary
  * store: the built-in store of the same name that it wraps, or else a buffer for the changes that it logs.
  *
- * <p>Owner: the worker that owns the task. Any thread may call {@link #instance}.
+ * <p>Confined to the task's thread. Any thread may call {@link #instance}.
  */
 final class CustomStore {
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The changes are a copy. Committed entries come from the backend, or from memory after {@link #detach}.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class MergedIterator implements StoreIterator {
     private final List<Change> changes;

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * <p>Finding a call site costs as much as a store lookup, so call sites are recorded only once a leak is likely:
  * several iterators are open at once, or one stays open between records. A processor that leaks one will leak more.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class OpenIterators {
     private static final Logger LOG = LoggerFactory.getLogger(OpenIterators.class);

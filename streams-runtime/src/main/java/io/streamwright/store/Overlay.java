@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Buffers one transaction's writes to one store, keeping the last write of each key.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public final class Overlay implements StoreUpdate.Changes {
     /** Estimated heap overhead of an entry, excluding key and value. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The engine cannot see which keys user code reads, so the previous batch of records decides. A store behind a key
  * change or a selective filter is not prefetched.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class Prefetcher {
     private final CommittedStore committed;

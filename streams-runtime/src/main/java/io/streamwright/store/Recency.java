@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Each access has a sequence number, and a transaction saves the previous numbers of its keys. A rollback thus takes
  * time proportional to the number of keys accessed.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class Recency {
     private static final long ABSENT = -1;

@@ -11,7 +11,7 @@ import java.util.Optional;
  * Restores the stores of an active task to the end of their changelogs. It must start after the task has fenced the
  * previous owner, so that nothing can be committed past that end.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public final class RestoreProcess implements AutoCloseable {
     private final TaskStores stores;

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the stores of a task from their definitions.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class StoreAssembly {
     private final TaskStoresOptions options;

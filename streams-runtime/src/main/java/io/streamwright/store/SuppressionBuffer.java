@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Updates are stored by key. An in-memory index orders them by time; it is corrected entry by entry on rollback and
  * rebuilt after a restore.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         implements TimeOrderedBuffer<K, V>, TransactionalStore.Follower {

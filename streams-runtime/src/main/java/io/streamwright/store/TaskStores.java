@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * committed, {@link #commit}. {@link #rollback} is allowed at any point. The next transaction may start writing after
  * {@code seal}.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public final class TaskStores implements AutoCloseable {
     /** Name of the lock file in a task's directory. */

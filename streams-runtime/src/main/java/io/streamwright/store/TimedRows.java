@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * opening, or the store is unlogged and has none, the application may have run without the index, which is then
  * rebuilt.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class TimedRows extends TransactionalStore {
     private static final byte[] NOTHING = {};

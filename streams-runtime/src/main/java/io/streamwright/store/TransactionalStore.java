@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A byte store with transactional writes. Reads check the open transaction, then the committing transaction, then the
  * committed entries.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public class TransactionalStore implements StoreBytes {
     private final String name;
@@ -367,7 +367,7 @@ public class TransactionalStore implements StoreBytes {
      * An LRU store. A write that exceeds the capacity deletes the least recently used entry in the same transaction.
      * Gets and puts count as use; iteration and reads of committed state do not.
      *
-     * <p>Owner: the worker that owns the task.
+     * <p>Confined to the task's thread.
      */
     static final class Bounded extends TransactionalStore {
         private final Recency recency;

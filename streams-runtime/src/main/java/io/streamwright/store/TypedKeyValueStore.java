@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The subclasses only bind a public store interface to its {@link ValueShape}.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  *
  * @param <V> the value type without timestamp or headers
  * @param <S> the value type of the public store interface

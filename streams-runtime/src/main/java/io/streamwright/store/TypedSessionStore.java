@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The session store that processors use.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  *
  * @param <V> the value type without headers
  * @param <S> the value type of the public store interface

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Base class for stores that apply serdes to a byte store: a {@link TransactionalStore} for processors, or a committed
  * snapshot for queries.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  *
  * @param <V> the value type without timestamp or headers
  */

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Base class for window and session stores.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  *
  * @param <V> the value type without timestamp or headers
  */

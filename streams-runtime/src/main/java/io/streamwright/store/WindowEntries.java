@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Iterates over several key ranges of a window store in turn, skipping entries that fail a filter.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  *
  * @param <K> the key type, decoded from the stored key and any headers in the stored value
  */

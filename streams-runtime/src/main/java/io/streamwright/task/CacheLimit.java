@@ -6,7 +6,7 @@ package io.streamwright.task;
  * <p>The operators behind a cache run when it is flushed, and a commit cannot leave part of it for later. Each flush is
  * therefore timed, and a cache that reaches the limit is flushed before the commit.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class CacheLimit {
     /** The size of a first flush that measures the cost of an update. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The node is not reset when a processor throws, so that the error can name it.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class Cursor implements CurrentRecord {
     /** Shared, so callers must copy it before keeping it. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Accounts for the records that a task's operators drop. The counts include aborted transactions.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class Drops {
     private static final int FIRST_WARNINGS = 5;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The context passed to one processor.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class NodeContext
         implements ProcessorContext<Object, Object>,

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One task's running instance of a sub-topology.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class ProcessorGraph {
     /** Extractors that return a valid record timestamp unchanged. */

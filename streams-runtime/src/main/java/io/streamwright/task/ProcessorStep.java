@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Runs one processor. An instance lives from {@link #init} to {@link #close}: its fields are not transactional, so each
  * rewind recreates it.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class ProcessorStep extends GraphNode {
     private final ProcessorNode definition;

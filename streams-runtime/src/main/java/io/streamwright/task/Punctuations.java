@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * rewind, a processor's nth schedule gets the due time that its nth schedule had at the last commit. Schedules created
  * in {@code init} also continue after a restart, because their due times are committed with the offsets.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class Punctuations {
     /** Offset metadata has a size limit. */

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>All progress is part of the task's transaction, and is committed or rolled back with it.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class RecordPipeline implements TransactionParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(RecordPipeline.class);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each output that cannot be serialized or is rejected is handled separately. If a record goes to several partitions
  * and one copy is dropped, the others are still written.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class SinkStep extends GraphNode {
     /** Returned by {@link #serialize} if the exception handler drops the record. */

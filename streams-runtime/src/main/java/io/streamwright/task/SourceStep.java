@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Deserializes input records and forwards them into the graph.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class SourceStep extends GraphNode implements InputSource {
     private final TaskContext task;

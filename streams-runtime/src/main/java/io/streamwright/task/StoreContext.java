@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.Serde;
 /**
  * The context passed to a task's stores.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 record StoreContext(TaskEnvironment environment, Cursor cursor) implements StateStoreContext {
     @Override

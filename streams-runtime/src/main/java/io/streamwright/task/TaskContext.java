@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The runtime state shared by the nodes of one task.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class TaskContext {
     private final TaskEnvironment environment;

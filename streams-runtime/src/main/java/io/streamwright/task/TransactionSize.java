@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  *       the duration of the commits. It grows slowly, because a quota lets a burst pass before it throttles.
  * </ul>
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class TransactionSize {
     private static final int SHRINK_FACTOR = 8;

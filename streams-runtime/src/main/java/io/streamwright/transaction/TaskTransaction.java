@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * keep its writes in a second overlay. It begins on the log when the commit has succeeded. Every other outcome leads to
  * a rewind, which drops it.
  *
- * <p>Owner: the worker that owns the task. Times are milliseconds of a monotonic clock.
+ * <p>Confined to the task's thread. Times are milliseconds of a monotonic clock.
  */
 public final class TaskTransaction {
     private static final Logger LOG = LoggerFactory.getLogger(TaskTransaction.class);

@@ -73,7 +73,8 @@ public final class Plan {
             return Set.of(node.name());
         }
         if (node instanceof ForeignKeyJoin join) {
-            Set<String> names = new HashSet<>(sourceNames(join.left())); // only the left table is co-partitioned with the responses
+            Set<String> names =
+                    new HashSet<>(sourceNames(join.left())); // only the left table is co-partitioned with the responses
             names.add(join.names().response().source());
             return names;
         }

@@ -8,7 +8,7 @@ import org.apache.kafka.common.utils.Bytes;
 /**
  * Indexes buffered updates and their sizes in eviction order: by time, then by serialized key.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public final class TimeOrder {
     private final NavigableMap<Place, Long> places = new TreeMap<>();

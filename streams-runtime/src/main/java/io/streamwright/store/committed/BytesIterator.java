@@ -5,7 +5,7 @@ import org.apache.kafka.common.utils.Bytes;
 /**
  * A cursor over serialized entries.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public interface BytesIterator extends AutoCloseable {
 

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 /**
  * Holds the committed entries and changelog positions of some of a task's stores.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public interface CommittedStorage extends AutoCloseable {
 

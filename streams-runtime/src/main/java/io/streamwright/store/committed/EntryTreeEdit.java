@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * sets: a balancing act"). A node is copied on its first change and modified in place after that, so an edit copies
  * each node once.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class EntryTreeEdit {
     /** Maximum weight ratio of sibling subtrees. */

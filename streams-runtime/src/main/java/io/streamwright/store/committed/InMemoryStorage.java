@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps committed entries on the heap until the task closes, in one {@link EntryTree} per store.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public final class InMemoryStorage implements CommittedStorage {
     private final Map<String, Entries> stores = new HashMap<>();

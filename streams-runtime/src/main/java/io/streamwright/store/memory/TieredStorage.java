@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The changelog is the write-ahead log. {@link FlushLimits} bounds how much of it a restart replays after a crash.
  *
- * <p>Owner: the worker that owns the task. Any thread may read the stores.
+ * <p>Confined to the task's thread. Any thread may read the stores.
  */
 public final class TieredStorage implements CommittedStorage {
     /** Bounds the copy that a batch takes, on the heap and in RocksDB. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Buffers stream records during the grace period of a stream-table join. As in Kafka Streams, each is stored as a
  * {@link BufferedUpdate} with only a new value.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public final class WaitingRecords<K, V> extends TypedStore<K, V> implements RecordBuffer<K, V> {
     private final RecordBufferSpec<K, V> spec;

@@ -21,7 +21,7 @@ import org.rocksdb.RocksDBException;
  * An open RocksDB with one column family per store and one for the positions. RocksDB requires all families to be
  * opened, so those of removed stores are opened too and left unchanged.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class ColumnFamilies implements AutoCloseable {
     private static final String POSITIONS = "positions";

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the user's {@link RocksDBConfigSetter} to each store, and closes the setters with the database.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class ConfigSetters implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigSetters.class);

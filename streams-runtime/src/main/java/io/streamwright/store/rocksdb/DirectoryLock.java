@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * An exclusive lock on a task directory. The operating system releases it when the process exits or crashes.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class DirectoryLock implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);

@@ -8,7 +8,7 @@ import org.rocksdb.DBOptions;
 /**
  * The options for opening a database and its column families.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 final class FamilyOptions implements AutoCloseable {
     private final DBOptions database = RocksDbSettings.database();

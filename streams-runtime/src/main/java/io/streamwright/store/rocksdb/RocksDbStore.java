@@ -19,7 +19,7 @@ import org.rocksdb.RocksDBException;
 /**
  * The committed entries of one store: a column family.
  *
- * <p>Owner: the worker that owns the task, but for {@link #snapshot}.
+ * <p>Written by one thread at a time. Query threads read it too.
  */
 final class RocksDbStore implements CommittedStore {
     private static final String ESTIMATED_KEYS = "rocksdb.estimate-num-keys";

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The bytes store that a versioned store supplier returns, for users' tests. Returned values are prefixed with their
  * timestamp. Range scans and writes without a timestamp are unsupported.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public final class VersionedBytes implements VersionedBytesStore {
     private final VersionedKeyValueStore<Bytes, byte[]> store;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The versioned store that processors use (KIP-889).
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  */
 public final class VersionedStore<K, V> extends TypedStore<K, V>
         implements VersionedKeyValueStore<K, V>, VersionHistory<K, V>, TableStore<K, V> {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>After the compaction lag, the changelog keeps only the last record of each key. An out-of-order write therefore
  * rewrites the latest version, so that it survives compaction.
  *
- * <p>Owner: the worker that owns the task.
+ * <p>Confined to the task's thread.
  *
  * @param supplier provides the history retention
  */

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Finds a record that repeatedly aborts its transaction, by bisection. Each retry takes half as many records until one
  * is isolated. The other records are committed along the way.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class PoisonSearch {
     /** This many consecutive aborts are treated as transient. */

@@ -42,11 +42,11 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>Failures of the log, which the transaction handles.
  *   <li>Store failures, since continuing would use wrong data.
- *   <li>{@code ClassCastException}, since a wrong serde would cause it for every record. Kafka Streams also fails on
- *       it, but only in a direct child of a source; further down, it calls the handler for the parent processor.
+ *   <li>A {@code ClassCastException} in a sink or a direct child of a source, since a wrong serde would cause it for
+ *       every record.
  * </ul>
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class RecordFaults {
     /** One in this many drops of each kind is logged, starting with the first. */

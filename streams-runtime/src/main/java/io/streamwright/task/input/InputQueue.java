@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records of one input partition that are fetched and not yet processed. Only the first one is deserialized.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class InputQueue {
     private final TopicPartition partition;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Selects the record with the smallest timestamp among a task's input partitions, waiting for lagging partitions
  * (KIP-695).
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class InputQueues {
     /** Value of {@code max.task.idle.ms} that never waits. */

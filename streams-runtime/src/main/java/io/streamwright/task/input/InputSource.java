@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node of the topology that reads a partition.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public interface InputSource {
 

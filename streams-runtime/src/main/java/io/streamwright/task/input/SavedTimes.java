@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A broker limits offset metadata to 4 kB, so an entry is the 64-bit fingerprint of its name and its value. The names
  * are therefore part of the stored format.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class SavedTimes {
     /** The value of a name without an entry. */

@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Chooses the start offset of input partitions that have no committed offset.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class StartOffsets {
     private final LogTopics topics;

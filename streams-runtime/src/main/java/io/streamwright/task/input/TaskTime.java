@@ -9,7 +9,7 @@ import java.util.TreeMap;
  *
  * <p>Both are transactional: a rewind resets them to their committed values.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class TaskTime {
     /** No record was seen. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each entry is a whole send, including the handling of a rejection. A held record that turns out to be too large
  * therefore reaches the production exception handler just as one that was sent at once.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class HeldOutput {
     private final ArrayDeque<Runnable> sends = new ArrayDeque<>();

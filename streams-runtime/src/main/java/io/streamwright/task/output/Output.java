@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If a record is rejected because of its content or destination, the error is returned: nothing was written and the
  * transaction is unaffected. Failures of the log are thrown.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public interface Output {
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The current partitions of a topic that a task writes.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class OutputTopic {
     private static final int RECORDS_BEFORE_NEXT_PARTITION = 256;

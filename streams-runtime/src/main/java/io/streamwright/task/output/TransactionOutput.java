@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Topic lookups are cached. The log's writer checks a record's size before accepting it: see {@link
  * io.streamwright.log.TransactionalWriter#append}.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class TransactionOutput implements Output {
     private final Map<String, OutputTopic> known = new HashMap<>();

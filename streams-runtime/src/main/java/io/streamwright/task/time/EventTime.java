@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Carries event time through one task: from its inputs to the operators' clocks, and on to the repartition topics.
  *
- * <p>Owner: the task. All of its state commits with the offsets.
+ * <p>Confined to the task's thread. All of its state commits with the offsets.
  */
 public final class EventTime {
     /** How often a task with watermarks must check the {@link UpstreamMonitor} for new progress of upstream tasks. */

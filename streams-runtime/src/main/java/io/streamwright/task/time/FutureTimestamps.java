@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects timestamps far ahead of the wall clock. One such record makes all later ones late, also after a restart.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class FutureTimestamps {
     private static final Logger LOG = LoggerFactory.getLogger(FutureTimestamps.class);

@@ -9,7 +9,7 @@ import io.streamwright.task.input.SavedTimes;
  *
  * <p>Only the time between samples that show no unread input counts. Downtime and backlogs therefore close no window.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class IdleAdvance {
     /** How often an idle partition's time advances. Each advance costs a commit. */

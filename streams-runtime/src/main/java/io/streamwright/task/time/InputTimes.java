@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Combines the watermarks and idle advances of a task's input partitions, which are addressed by index.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 final class InputTimes {
     private final List<InputQueue> queues;

@@ -5,7 +5,7 @@ import io.streamwright.task.input.SavedTimes;
 /**
  * How far a task has written one repartition topic, over all its partitions.
  *
- * <p>Owner: the task.
+ * <p>Confined to the task's thread.
  */
 public final class OutputProgress {
     private final String key;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A connection to whichever process has the embedded log open; it reconnects when the connection is lost.
  *
- * <p>For use by one thread at a time, except for {@link #wakeup}.
+ * <p>For use by one thread at a time, except for {@link #wakeup} and {@code close}.
  */
 final class OwnerLink implements AutoCloseable {
     private static final int MAX_ATTEMPTS = 20;
