@@ -35,7 +35,7 @@ public class AutoOffsetReset {
         this(other.strategy, other.age);
     }
 
-    /** Fails where no offset is committed. */
+    /** Returns a policy that treats a partition without a committed offset as an error. */
     public static AutoOffsetReset none() {
         return new AutoOffsetReset(Strategy.NONE, null);
     }

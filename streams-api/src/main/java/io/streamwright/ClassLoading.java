@@ -20,7 +20,9 @@ public final class ClassLoading {
 
     private ClassLoading() {}
 
-    /** Returns a loader that sees this library and the classes of the thread's context class loader. */
+    /**
+     * Returns a class loader that can load both this library's classes and those of the thread's context class loader.
+     */
     public static ClassLoader currentLoader() {
         return contextWith(LIBRARY);
     }
@@ -30,7 +32,10 @@ public final class ClassLoading {
         return call(LIBRARY, action);
     }
 
-    /** Runs an action with a context class loader that also sees the given loader's classes. New threads inherit it. */
+    /**
+     * Runs an action with a context class loader that combines the current one with {@code loader}, and returns its
+     * result. Threads that the action creates inherit the combined loader.
+     */
     public static <T> T call(ClassLoader loader, Supplier<T> action) {
         Thread thread = Thread.currentThread();
         ClassLoader original = thread.getContextClassLoader();
@@ -42,7 +47,10 @@ public final class ClassLoading {
         }
     }
 
-    /** Like {@link #call(ClassLoader, Supplier)}, for an action without a result. */
+    /**
+     * Runs an action with a context class loader that combines the current one with {@code loader}. Threads that the
+     * action creates inherit the combined loader.
+     */
     public static void run(ClassLoader loader, Runnable action) {
         call(loader, () -> {
             action.run();

@@ -11,18 +11,33 @@ import org.apache.kafka.common.config.ConfigException;
 /** Reads the producer and consumer settings that the engine itself uses. */
 record ClientSettings(Map<String, Object> settings) {
 
-    /** Lower than the producer default, because a dead task's open transaction blocks read-committed consumers. */
+    /**
+     * The default transaction timeout. It is lower than the producer's, because a dead task's open transaction blocks
+     * read-committed consumers.
+     */
     private static final int TRANSACTION_TIMEOUT_MS_DEFAULT = 10_000;
 
-    /** Keeps a derived timeout well below the brokers' default limit of 15 minutes. */
+    /**
+     * The cap on the commit interval when no transaction timeout is configured. The timeout is then derived from the
+     * interval, and must stay well below the brokers' default limit of 15 minutes.
+     */
     private static final long MAX_INTERVAL_WITHOUT_TIMEOUT_MS = 60_000;
 
-    /** Returns whether the guarantee is set explicitly. Otherwise Kafka Streams would run these settings at-least-once. */
+    /**
+     * Returns whether {@code processing.guarantee} is explicitly set to {@code exactly_once_v2}. Otherwise Kafka
+     * Streams would run these settings at-least-once.
+     */
     static boolean requestExactlyOnce(Map<String, ?> settings) {
         return StreamsConfig.EXACTLY_ONCE_V2.equals(settings.get(StreamsConfig.PROCESSING_GUARANTEE_CONFIG));
     }
 
-    /** Derives a missing transaction timeout from the commit interval, unless Kafka Streams rejects that interval too. */
+    /**
+     * Returns the commit interval, transaction timeout and uncommitted state limit for tasks. If no timeout is
+     * configured, the interval is capped at a minute, and the timeout is twice the interval but at least 10 seconds.
+     *
+     * <p>If exactly-once is requested explicitly, an interval above the default timeout is rejected instead, as in
+     * Kafka Streams.
+     */
     CommitLimits commitLimits(long intervalMs, long uncommittedMaxBytes) {
         boolean hasTimeout = settings.containsKey(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG)
                 || settings.containsKey(StreamsConfig.PRODUCER_PREFIX + ProducerConfig.TRANSACTION_TIMEOUT_CONFIG);
@@ -58,7 +73,12 @@ record ClientSettings(Map<String, Object> settings) {
                 StreamsConfig.CONSUMER_PREFIX);
     }
 
-    /** Reads a setting under the first of its names that is set: those with a prefix, then the plain one. */
+    /**
+     * Parses a client setting, looking for {@code name} under each of {@code prefixes} in turn and then without a
+     * prefix.
+     *
+     * @param allowed describes the valid values, for the error message
+     */
     private <T> T first(String name, String allowed, T defaultValue, Function<String, T> reader, String... prefixes) {
         String fullName = name;
         for (int i = prefixes.length - 1; i >= 0; i--) {

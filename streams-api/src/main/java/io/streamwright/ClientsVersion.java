@@ -2,7 +2,10 @@ package io.streamwright;
 
 /** Rejects a kafka-clients that is too old before it causes a linkage error. */
 final class ClientsVersion {
-    /** Added in 3.9. The version file is not used, because a fat jar may drop it. */
+    /**
+     * A class added in kafka-clients 3.9, whose absence indicates an older version. Kafka's version file is not used,
+     * because a fat jar may drop it.
+     */
     private static final String REQUIRED_CLASS = "org.apache.kafka.common.errors.VoterNotFoundException";
 
     private ClientsVersion() {}

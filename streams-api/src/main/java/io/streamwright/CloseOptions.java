@@ -10,7 +10,7 @@ public class CloseOptions {
     /** Whether the instance leaves its group on close. */
     protected GroupMembershipOperation operation = GroupMembershipOperation.DEFAULT;
 
-    /** How long to wait; empty for as long as it takes; for subclasses. */
+    /** How long to wait for the application to close; empty to wait indefinitely. */
     protected Optional<Duration> timeout = Optional.empty();
 
     private CloseOptions() {}
@@ -42,7 +42,7 @@ public class CloseOptions {
     }
 
     /**
-     * Bounds the wait.
+     * Sets how long to wait for the application to close.
      *
      * @param newTimeout not negative, which is checked when it is used
      * @return this

@@ -179,7 +179,11 @@ final class ClusterSettings {
                     Rule.any("a whole number"),
                     "The cost of moving a task to save traffic. If unset, 1, or 10 for the sticky assignor."));
 
-    /** Checks the client tags against their limits and against the keys that the assignment uses (KIP-708). */
+    /**
+     * Checks the number and length of the {@code client.tag.*} settings, and that every required tag is set (KIP-708).
+     *
+     * @param assignmentKeys the required tag keys, from {@code rack.aware.assignment.tags}
+     */
     static void checkTags(Map<String, Object> tags, List<String> assignmentKeys) {
         if (tags.size() > StreamsConfig.MAX_RACK_AWARE_ASSIGNMENT_TAG_LIST_SIZE) {
             throw new ConfigException("there are " + tags.size() + " client.tag.* settings, but at most "

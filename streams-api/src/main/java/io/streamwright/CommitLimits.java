@@ -16,7 +16,10 @@ public record CommitLimits(long commitIntervalMs, long transactionTimeoutMs, lon
 
     private static final String TIMEOUT = StreamsConfig.PRODUCER_PREFIX + "transaction.timeout.ms";
 
-    /** Refuses a timeout that cannot hold a commit interval: every transaction would be aborted before its commit. */
+    /**
+     * Rejects a transaction timeout that is not greater than the commit interval: every transaction would be aborted
+     * before its commit.
+     */
     public CommitLimits {
         if (commitIntervalMs < 0 || uncommittedMaxBytes < UNBOUNDED) {
             throw new IllegalArgumentException("negative limits: commitIntervalMs=" + commitIntervalMs

@@ -19,7 +19,7 @@ final class DefaultStores {
         return ofTopology.orElseGet(() -> in(config));
     }
 
-    /** Returns whether rows of operators' stores are to keep headers (KIP-1285). */
+    /** Returns whether {@code dsl.store.format} asks DSL stores to keep record headers with their values (KIP-1285). */
     static boolean keepHeaders(StreamsConfig config) {
         return config.getString(StreamsConfig.DSL_STORE_FORMAT_CONFIG)
                 .equalsIgnoreCase(StreamsConfig.DSL_STORE_FORMAT_HEADERS);

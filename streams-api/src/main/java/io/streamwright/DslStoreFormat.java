@@ -10,7 +10,10 @@ public enum DslStoreFormat {
     /** The value's timestamp. */
     TIMESTAMPED("TIMESTAMPED"),
 
-    /** Record headers (KIP-1271), and the value's timestamp; a session has its end in its key. */
+    /**
+     * The value with its record headers (KIP-1271) and timestamp. Session stores use the session's end time, which is
+     * part of the key, as the timestamp.
+     */
     HEADERS("HEADERS");
 
     /** The format's name, in upper case. */

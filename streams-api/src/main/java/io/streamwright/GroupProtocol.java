@@ -2,7 +2,10 @@ package io.streamwright;
 
 import java.util.Locale;
 
-/** How the instances of an application share its tasks, as {@code group.protocol} has it (KIP-1071). */
+/**
+ * The values of {@code group.protocol}, which selects how tasks are assigned to the instances of an application
+ * (KIP-1071).
+ */
 public enum GroupProtocol {
     /** The instance that is the group leader assigns the tasks. */
     CLASSIC("CLASSIC"),

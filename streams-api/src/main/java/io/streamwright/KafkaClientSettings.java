@@ -21,7 +21,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  */
 public record KafkaClientSettings(String address, Map<String, ?> config) {
 
-    /** The limit of an idempotent producer. */
+    /** The highest {@code max.in.flight.requests.per.connection} that an idempotent producer allows. */
     private static final int MAX_IN_FLIGHT = 5;
 
     /** Keeps a copy of the settings. */
@@ -59,7 +59,12 @@ public record KafkaClientSettings(String address, Map<String, ?> config) {
         return settings;
     }
 
-    /** Returns the settings of a consumer without a group, whose partitions are assigned manually. */
+    /**
+     * Returns the settings of a consumer without a group, whose partitions are assigned manually.
+     *
+     * @param specialPrefix a prefix, such as {@code restore.consumer.}, whose settings override those under {@code
+     *     consumer.}
+     */
     public Map<String, Object> loneConsumer(String clientId, String specialPrefix) {
         Map<String, Object> settings = consumer(clientId, specialPrefix);
         settings.remove(ConsumerConfig.GROUP_ID_CONFIG);
@@ -82,7 +87,11 @@ public record KafkaClientSettings(String address, Map<String, ?> config) {
         return settings;
     }
 
-    /** Rejects a value that rules out idempotence, or drops it if the settings may be meant for at-least-once. */
+    /**
+     * Checks that the producer setting {@code name} is from 1 to {@code max}, as idempotence requires. Any other value
+     * is an error if exactly-once was requested explicitly; otherwise it is removed, since the settings may be meant
+     * for at-least-once.
+     */
     private void requireIdempotence(Map<String, Object> producer, String name, int max) {
         Object given = producer.get(name);
         if (ConfigDef.parseType(name, given, ConfigDef.Type.INT) instanceof Integer value

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The address of a log, as given in {@code bootstrap.servers}. */
+/**
+ * The value of {@code bootstrap.servers}: a list of Kafka brokers, or {@code embedded:PATH} or {@code memory:NAME} for
+ * the in-process log that replaces them.
+ */
 record LogAddress(String text) {
 
     private static final String EMBEDDED = "embedded:";
@@ -17,7 +20,10 @@ record LogAddress(String text) {
 
     static final String ALLOWED = EMBEDDED + "PATH, " + MEMORY + "NAME, or a comma-separated list of host:port";
 
-    /** Rejoins a value that the config parser split at commas, since a path may contain them. */
+    /**
+     * Creates an address from the parsed {@code bootstrap.servers} list. The parts are rejoined with commas, since a
+     * path may contain them.
+     */
     static LogAddress of(List<?> parts) {
         return new LogAddress(
                 String.join(",", parts.stream().map(String::valueOf).toList()));

@@ -4,7 +4,7 @@ import java.util.Map;
 
 /** Legacy setting names, which are read only if their replacement is unset. */
 final class OlderNames {
-    /** The newer name, by the older one. */
+    /** Maps each deprecated setting name to its replacement. */
     static final Map<String, String> NEWER = Map.of(
             ErrorSettings.DEFAULT_DESERIALIZATION_HANDLER,
             StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,

@@ -38,8 +38,8 @@ public final class RawSettings {
     }
 
     /**
-     * Takes the defaults of a {@link Properties} from its serialized form, whose last field they are. Its methods hide
-     * default values that are not strings, such as a serde class or a number.
+     * Extracts the defaults of a {@link Properties} by serializing it; they are its last field. The methods of {@code
+     * Properties} do not return default values that are not strings, such as a serde class or a number.
      */
     private static final class DefaultsReader extends ObjectOutputStream {
         private boolean started;

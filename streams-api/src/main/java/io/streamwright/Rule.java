@@ -20,7 +20,11 @@ record Rule(String allowed, Function<Object, @Nullable String> problem) {
 
     private static final int MAX_TOPIC_LENGTH = 249;
 
-    /** Accepts any value of the type. */
+    /**
+     * Accepts any value that parses as the setting's type.
+     *
+     * @param allowed describes the valid values, for error messages
+     */
     static Rule any(String allowed) {
         return new Rule(allowed, value -> null);
     }

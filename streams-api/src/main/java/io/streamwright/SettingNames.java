@@ -35,7 +35,10 @@ final class SettingNames {
                                 prefix -> name.startsWith(prefix) && isClientSetting(name.substring(prefix.length())));
     }
 
-    /** Returns whether the setting is neither defined nor addressed to one kind of client. */
+    /**
+     * Returns whether the setting is the user's own: unknown to this library and Kafka, and without a client prefix
+     * such as {@code consumer.}.
+     */
     static boolean isCustom(String name) {
         return !isDefined(name) && CLIENT_PREFIXES.stream().noneMatch(name::startsWith);
     }

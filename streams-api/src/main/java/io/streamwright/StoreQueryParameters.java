@@ -16,7 +16,12 @@ public class StoreQueryParameters<T> {
     private final @Nullable Integer partition;
     private final boolean staleStores;
 
-    /** For subclasses; applications use {@link #fromNameAndType}. */
+    /**
+     * Creates query parameters, for subclasses; applications use {@link #fromNameAndType}.
+     *
+     * @param partition the partition to query; null for all local partitions
+     * @param staleStores whether restoring and standby stores may be queried
+     */
     protected StoreQueryParameters(
             String storeName,
             QueryableStoreType<T> queryableStoreType,
@@ -40,9 +45,9 @@ public class StoreQueryParameters<T> {
     }
 
     /**
-     * Asks for one partition only.
+     * Returns a copy that queries only the given partition of the store.
      *
-     * @param newPartition its number; null: all
+     * @param newPartition the partition number; null for all local partitions
      */
     public StoreQueryParameters<T> withPartition(@Nullable Integer newPartition) {
         return new StoreQueryParameters<>(storeName, queryableStoreType, newPartition, staleStores);
@@ -63,7 +68,7 @@ public class StoreQueryParameters<T> {
         return queryableStoreType;
     }
 
-    /** Returns the partition; null: all. */
+    /** Returns the store partition to query, or null for all local partitions. */
     public @Nullable Integer partition() {
         return partition;
     }

@@ -205,9 +205,9 @@ public class StreamsBuilder {
     }
 
     /**
-     * Adds a store for processors that name it.
+     * Adds a state store, which processors can then connect to by name.
      *
-     * @param builder makes the store
+     * @param builder creates the store
      * @return this
      */
     public StreamsBuilder addStateStore(StoreBuilder<?> builder) {

@@ -43,9 +43,10 @@ public class StreamsConfig extends AbstractConfig {
     // ---- processing
 
     /**
-     * Names the application: the group that it reads as, the prefix of its internal topics, its transactions, its state.
+     * The application's id, used as its consumer group id and in the names of its internal topics, transactional ids
+     * and state directory.
      *
-     * <p>Text of the characters that a topic's name may have; required.
+     * <p>Required; may contain only the characters that are legal in a topic name.
      */
     public static final String APPLICATION_ID_CONFIG = "application.id";
 
@@ -53,9 +54,9 @@ public class StreamsConfig extends AbstractConfig {
     public static final String NUM_STREAM_THREADS_CONFIG = "num.stream.threads";
 
     /**
-     * How long a task collects work before it commits; must be less than the transaction timeout, which is
-     * {@code producer.transaction.timeout.ms}. With an interval of at most 100, a worker that has caught up commits earlier. An
-     * overloaded worker may commit up to a second later. Milliseconds; default 100.
+     * How long a task processes records before it commits; must be less than the transaction timeout, which is {@code
+     * producer.transaction.timeout.ms}. With an interval of at most 100, a stream thread that has caught up with its
+     * input commits earlier. An overloaded thread may commit up to a second later. Milliseconds; default 100.
      */
     public static final String COMMIT_INTERVAL_MS_CONFIG = "commit.interval.ms";
 
@@ -77,7 +78,7 @@ public class StreamsConfig extends AbstractConfig {
     /** How many records are fetched ahead for each input partition. Records; default 1000. */
     public static final String BUFFERED_RECORDS_PER_PARTITION_CONFIG = "buffered.records.per.partition";
 
-    /** How long an idle worker waits for input at a time. Milliseconds; default 100. */
+    /** How long an idle stream thread blocks in one poll for input. Milliseconds; default 100. */
     public static final String POLL_MS_CONFIG = "poll.ms";
 
     /**
@@ -92,36 +93,39 @@ public class StreamsConfig extends AbstractConfig {
     /** The processing guarantee. Processing is exactly-once with either value. */
     public static final String PROCESSING_GUARANTEE_CONFIG = "processing.guarantee";
 
-    /** Time between two log lines that sum up a worker's work; -1 for none. Milliseconds; default 120000. */
+    /**
+     * The interval at which each stream thread logs a summary of its work; -1 disables the summary. Milliseconds;
+     * default 120000.
+     */
     public static final String LOG_SUMMARY_INTERVAL_MS_CONFIG = "log.summary.interval.ms";
 
     /**
-     * Decides about errors of transactions: a class of {@link TransactionErrorHandler}, or an object. Default
+     * The {@link TransactionErrorHandler} class or instance that chooses the response to a transaction error. Default
      * {@link io.streamwright.errors.CategoryTransactionErrorHandler}.
      */
     public static final String TRANSACTION_ERROR_HANDLER_CONFIG = "transaction.error.handler";
 
     /**
-     * Says which category an error of a transaction falls into: a class of {@link ErrorClassifier}, or an object. Default
-     * {@link ErrorClassifier#standard()}.
+     * The {@link ErrorClassifier} class or instance that assigns a category, such as retriable or abortable, to a
+     * transaction error. Default {@link ErrorClassifier#standard()}.
      */
     public static final String TRANSACTION_ERROR_CLASSIFIER_CONFIG = "transaction.error.classifier";
 
     /**
-     * Decides about records that cannot be deserialized: a class of {@link DeserializationExceptionHandler}, or an object. Default
-     * {@link io.streamwright.errors.LogAndFailExceptionHandler}.
+     * The {@link DeserializationExceptionHandler} class or instance for input records that cannot be deserialized.
+     * Default {@link io.streamwright.errors.LogAndFailExceptionHandler}.
      */
     public static final String DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG = "deserialization.exception.handler";
 
     /**
-     * Decides what happens when a processor throws: a class of {@link ProcessingExceptionHandler}, or an object. Default
-     * {@link io.streamwright.errors.LogAndFailProcessingExceptionHandler}.
+     * The {@link ProcessingExceptionHandler} class or instance that decides what happens when a processor throws.
+     * Default {@link io.streamwright.errors.LogAndFailProcessingExceptionHandler}.
      */
     public static final String PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG = "processing.exception.handler";
 
     /**
-     * Decides about records that cannot be serialized or that the log refuses: a class of {@link ProductionExceptionHandler}, or an
-     * object. Default {@link io.streamwright.errors.DefaultProductionExceptionHandler}.
+     * The {@link ProductionExceptionHandler} class or instance for output records that cannot be serialized or are
+     * rejected when sent. Default {@link io.streamwright.errors.DefaultProductionExceptionHandler}.
      */
     public static final String PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG = "production.exception.handler";
 
@@ -150,13 +154,16 @@ public class StreamsConfig extends AbstractConfig {
     /** Over how many samples rates, averages and maxima are taken. Number; default 2. */
     public static final String METRICS_NUM_SAMPLES_CONFIG = "metrics.num.samples";
 
-    /** How long a sample is. Milliseconds; default 30 000. */
+    /**
+     * The time window of one metrics sample, from which rates, averages and maxima are computed. Milliseconds; default
+     * 30000.
+     */
     public static final String METRICS_SAMPLE_WINDOW_MS_CONFIG = "metrics.sample.window.ms";
 
     /** Exactly-once processing: each record affects the results once, despite failures. */
     public static final String EXACTLY_ONCE_V2 = "exactly_once_v2";
 
-    /** Accepted, but processing is still exactly-once. */
+    /** A value of {@code processing.guarantee} that is accepted for compatibility. Processing is still exactly-once. */
     public static final String AT_LEAST_ONCE = "at_least_once";
 
     /** Disables topology optimizations. */
@@ -214,14 +221,14 @@ public class StreamsConfig extends AbstractConfig {
     public static final String STATE_MEMORY_MAX_BYTES_CONFIG = "state.memory.max.bytes";
 
     /**
-     * With 0, tables forward every update. With any other value they forward one update per key and transaction. Memory is set by
-     * {@link #STATE_MEMORY_MAX_BYTES_CONFIG}. Bytes; default 10 MiB.
+     * Turns record caching on or off. With 0, tables forward every update; with any other value, one update per key and
+     * transaction. Memory use is set by {@link #STATE_MEMORY_MAX_BYTES_CONFIG} instead. Bytes; default 10 MiB.
      */
     public static final String STATESTORE_CACHE_MAX_BYTES_CONFIG = "statestore.cache.max.bytes";
 
     /**
-     * Uncommitted state of all workers at which a task commits early; -1 sets no bound. Bytes; default 64 MiB, or a tenth of the
-     * maximum heap if that is less.
+     * The limit on this instance's uncommitted store writes, divided among its tasks. A task that reaches its share
+     * commits early; -1 disables the limit. Bytes; default 64 MiB, or a tenth of the maximum heap if that is less.
      */
     public static final String STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG = "statestore.uncommitted.max.bytes";
 
@@ -244,7 +251,9 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG = "state.cleanup.dir.max.age.ms";
 
-    /** Value of {@link #STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG} with which no state is too old. */
+    /**
+     * Value of {@link #STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG} that disables the deletion of old local state at startup.
+     */
     public static final long STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED = -1;
 
     /**
@@ -272,12 +281,12 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String DSL_STORE_FORMAT_CONFIG = "dsl.store.format";
 
-    /** Value of {@link #DSL_STORE_FORMAT_CONFIG}: rows without headers. */
+    /** Value of {@link #DSL_STORE_FORMAT_CONFIG} with which DSL stores keep no record headers. */
     public static final String DSL_STORE_FORMAT_DEFAULT = "DEFAULT";
 
     /**
-     * Value of {@link #DSL_STORE_FORMAT_CONFIG}: with headers. Rows of tables have those that their serializers add; records that wait to
-     * be joined have their own.
+     * Value of {@link #DSL_STORE_FORMAT_CONFIG} with which DSL stores keep headers. Table stores keep the headers that
+     * their serializers add; records buffered for a join keep their own headers.
      */
     public static final String DSL_STORE_FORMAT_HEADERS = "HEADERS";
 
@@ -296,8 +305,8 @@ public class StreamsConfig extends AbstractConfig {
     public static final String WATERMARK_IDLE_MS_CONFIG = "watermark.idle.ms";
 
     /**
-     * After how long the time of a caught-up source partition without new records advances at the pace of the wall clock.
-     * Milliseconds; default -1, never.
+     * How long a fully consumed source partition must be without new records before its event time starts to advance at
+     * the pace of the wall clock. Milliseconds; default -1, never.
      */
     public static final String SOURCE_IDLE_ADVANCE_MS_CONFIG = "source.idle.advance.ms";
 
@@ -313,17 +322,17 @@ public class StreamsConfig extends AbstractConfig {
     // ---- the log and its clients
 
     /**
-     * Where the log is: {@code embedded:PATH} for a directory of this machine, {@code memory:NAME} for a log that ends with the
-     * process, or a list of {@code host:port} for the brokers of Apache Kafka.
+     * Where the application's topics are: a list of {@code host:port} for Kafka brokers, {@code embedded:PATH} for an
+     * in-process log in a local directory, or {@code memory:NAME} for one that is lost when the process ends.
      *
-     * <p>Text or list; required.
+     * <p>String or list; required.
      */
     public static final String BOOTSTRAP_SERVERS_CONFIG = "bootstrap.servers";
 
     /** The prefix of thread and metric names. Defaults to the application id. */
     public static final String CLIENT_ID_CONFIG = "client.id";
 
-    /** Replicas of internal topics; -1 takes the log's default. Number; default -1. */
+    /** The replication factor of internal topics; -1 uses the broker's default. Default -1. */
     public static final String REPLICATION_FACTOR_CONFIG = "replication.factor";
 
     /** How long to wait before a failed call is repeated. Milliseconds; default 100. */
@@ -344,10 +353,13 @@ public class StreamsConfig extends AbstractConfig {
     /** The partition count of automatically created topics. Default 1. */
     public static final String EMBEDDED_DEFAULT_PARTITIONS_CONFIG = "embedded.default.partitions";
 
-    /** A commit is on the disk before it is acknowledged. */
+    /** Value of {@code embedded.flush} with which the embedded log syncs a commit to disk before acknowledging it. */
     public static final String EMBEDDED_FLUSH_SYNC = "sync";
 
-    /** A commit is with the operating system before it is acknowledged: it outlives the process, not a loss of power. */
+    /**
+     * Value of {@code embedded.flush} with which the embedded log acknowledges a commit once it is written to the
+     * operating system's cache. The commit survives a process crash, but not a power loss.
+     */
     public static final String EMBEDDED_FLUSH_OS = "os";
 
     /** How often the records of repartition topics that nobody needs any more are deleted. Milliseconds; default 30000. */
@@ -403,7 +415,10 @@ public class StreamsConfig extends AbstractConfig {
     /** Passes a setting to the internal topics that the application creates. */
     public static final String TOPIC_PREFIX = "topic.";
 
-    /** Starts the name of a tag of this instance (KIP-708). */
+    /**
+     * The prefix of settings that tag this instance for rack-aware standby assignment, such as {@code client.tag.zone}
+     * (KIP-708).
+     */
     public static final String CLIENT_TAG_PREFIX = "client.tag.";
 
     // ---- task assignment
@@ -652,7 +667,10 @@ public class StreamsConfig extends AbstractConfig {
     private static final Logger log = LoggerFactory.getLogger(StreamsConfig.class);
     private static final ConfigDef DEFINITION = StreamsConfigDef.definition();
 
-    /** The ids of the applications that were warned about their guarantee; one may build several configurations. */
+    /**
+     * The ids of the applications for which the warning about {@code processing.guarantee} has been logged, so that an
+     * application that builds several configurations is warned once.
+     */
     private static final Set<String> GUARANTEE_LOGGED = ConcurrentHashMap.newKeySet();
 
     private final ClassLoader classLoader = ClassLoading.currentLoader();
@@ -687,7 +705,13 @@ public class StreamsConfig extends AbstractConfig {
         }
     }
 
-    /** Applies overrides without repeating warnings or reconfiguring the retained instances. */
+    /**
+     * Creates the configuration of a topology that overrides some settings of {@code application}. Warnings are not
+     * repeated, and handler instances taken over from {@code application} are not configured again.
+     *
+     * @param merged the application's settings with the overrides applied
+     * @param replaced the names of the overridden settings
+     */
     StreamsConfig(StreamsConfig application, Map<String, ?> merged, Set<String> replaced) {
         this(RawSettings.of(merged), false, application.instancesExcept(replaced));
     }
@@ -712,7 +736,10 @@ public class StreamsConfig extends AbstractConfig {
         return objects;
     }
 
-    /** Configures values given as instances. Values given as classes are configured by their getters. */
+    /**
+     * Calls {@code configure(Map)} on each setting value that is a {@code Configurable} instance and is not already in
+     * {@code configured}. Values given as classes are configured by their getters.
+     */
     private void configureObjects(Set<?> configured) {
         values().values().forEach(value -> {
             if (value instanceof Configurable object && !configured.contains(object)) {
@@ -727,7 +754,10 @@ public class StreamsConfig extends AbstractConfig {
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, tag -> String.valueOf(tag.getValue())));
     }
 
-    /** Returns the loader of the classes that settings name, which is chosen when this configuration is created. */
+    /**
+     * Returns the class loader for classes named in settings, such as serdes. It is chosen when this configuration is
+     * created.
+     */
     public ClassLoader classLoader() {
         return classLoader;
     }
@@ -825,17 +855,20 @@ public class StreamsConfig extends AbstractConfig {
         return false;
     }
 
-    /** Returns the address of the log, as one text. */
+    /**
+     * Returns {@code bootstrap.servers} as one string: comma-separated brokers, {@code embedded:PATH} or {@code
+     * memory:NAME}.
+     */
     public String bootstrapServers() {
         return address().text();
     }
 
     /**
-     * Returns the directory that holds a directory of state for each application: {@link #STATE_DIR_CONFIG}, if that is set.
+     * Returns the parent of each application's local state directory: {@link #STATE_DIR_CONFIG}, if that is set.
      *
-     * <p>Otherwise the state goes with the log. For {@code embedded:PATH} it is {@code PATH-state}, beside the log's directory; for
-     * {@code memory:NAME} a temporary directory that no later process finds; for Apache Kafka {@code .streamwright/state} in the
-     * user's home.
+     * <p>The default depends on {@code bootstrap.servers}. For {@code embedded:PATH} it is {@code PATH-state}; for
+     * {@code memory:NAME} a temporary directory unique to this process; for Kafka brokers {@code .streamwright/state}
+     * in the user's home.
      */
     public Path stateDirectory() {
         String configured = getString(STATE_DIR_CONFIG);
@@ -861,7 +894,10 @@ public class StreamsConfig extends AbstractConfig {
         return commitLimits;
     }
 
-    /** Returns the heap for committed state, shared by all tasks in the process, in bytes. */
+    /**
+     * Returns how many bytes of heap persistent stores may use to keep committed entries in memory, shared by all tasks
+     * in the process.
+     */
     public long stateMemoryMaxBytes() {
         return getLong(STATE_MEMORY_MAX_BYTES_CONFIG);
     }

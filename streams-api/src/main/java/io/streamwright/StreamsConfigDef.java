@@ -253,7 +253,10 @@ final class StreamsConfigDef {
     private static final List<Setting> SETTINGS =
             GROUPS.values().stream().flatMap(List::stream).toList();
 
-    /** Settings that {@code Serdes.ListSerde} reads. */
+    /**
+     * Defines one of the optional class settings that {@code Serdes.ListSerde} reads. Its value must implement {@code
+     * type}.
+     */
     private static Setting listSerde(String name, Class<?> type, String documentation) {
         return new Setting(
                 name,

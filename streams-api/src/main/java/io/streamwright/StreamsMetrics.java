@@ -11,7 +11,7 @@ import org.apache.kafka.common.metrics.Sensor;
  */
 public interface StreamsMetrics {
 
-    /** Returns all metrics as they are now: an unmodifiable view that follows what is added and removed. */
+    /** Returns an unmodifiable live view of all metrics, which reflects later additions and removals. */
     Map<MetricName, ? extends Metric> metrics();
 
     /**
@@ -33,8 +33,14 @@ public interface StreamsMetrics {
             String... tags);
 
     /**
-     * Adds a sensor with the rate and number of its records; otherwise as {@link #addLatencyRateTotalSensor}.
+     * Adds a sensor for an operation's rate and total count. Its metrics are in group {@code
+     * stream-<scopeName>-metrics}, tagged with the calling thread.
      *
+     * @param scopeName the kind of component that is measured
+     * @param entityName the component's name, used as the value of the {@code <scopeName>-id} tag
+     * @param operationName the prefix of the metric names
+     * @param recordingLevel the least detailed {@code metrics.recording.level} at which the sensor records
+     * @param tags additional tags, as alternating keys and values
      * @throws IllegalArgumentException if {@code tags} has an odd length
      */
     Sensor addRateTotalSensor(
@@ -44,7 +50,10 @@ public interface StreamsMetrics {
             Sensor.RecordingLevel recordingLevel,
             String... tags);
 
-    /** Adds a sensor without any metric; add some to it. The same name gives the same sensor within one thread. */
+    /**
+     * Adds an empty sensor, to which the caller can add metrics. Calls with the same name on the same thread return the
+     * same sensor.
+     */
     Sensor addSensor(String name, Sensor.RecordingLevel recordingLevel);
 
     /** Adds a sensor without metrics, whose values are also recorded by its parents. */

@@ -24,7 +24,7 @@ public interface ThreadMetadata {
     /** Returns the client id of its restore consumer. */
     String restoreConsumerClientId();
 
-    /** Returns the transactional ids of its tasks. */
+    /** Returns the transactional ids of the thread's producers. Each active task has its own producer. */
     Set<String> producerClientIds();
 
     /** Returns the client id of its admin client. */

@@ -73,7 +73,10 @@ public class Topology {
         return addSource(offsetReset, name, null, null, null, topics);
     }
 
-    /** Adds a source of all topics whose name matches a pattern that starts where {@code offsetReset} says if nothing is committed. */
+    /**
+     * Adds a source of all topics that match {@code topicPattern}. {@code offsetReset} decides where to start in
+     * partitions without a committed offset.
+     */
     public Topology addSource(
             io.streamwright.@Nullable AutoOffsetReset offsetReset, String name, Pattern topicPattern) {
         return addSource(offsetReset, name, null, null, null, topicPattern);
@@ -84,7 +87,10 @@ public class Topology {
         return addSource(null, name, timestampExtractor, null, null, topics);
     }
 
-    /** Adds a source of all topics whose name matches a pattern that takes time from {@code timestampExtractor}. */
+    /**
+     * Adds a source of all topics that match {@code topicPattern}, with record timestamps from {@code
+     * timestampExtractor}.
+     */
     public Topology addSource(@Nullable TimestampExtractor timestampExtractor, String name, Pattern topicPattern) {
         return addSource(null, name, timestampExtractor, null, null, topicPattern);
     }
@@ -600,7 +606,8 @@ public class Topology {
     }
 
     /**
-     * Returns the validated topology, for the engine and test driver.
+     * Validates this topology and returns it split into sub-topologies, the form that the runtime and the test driver
+     * execute.
      *
      * @throws TopologyException if an internal topic is not both written and read
      */
@@ -613,13 +620,20 @@ public class Topology {
         return config == null ? application : config.over(application);
     }
 
-    /** Returns the validated topology with the configured default stores, for the engine and test driver. */
+    /**
+     * Validates this topology and returns it split into sub-topologies, the form that the runtime and the test driver
+     * execute. DSL stores without an explicit supplier get the type and format configured for this topology, or else in
+     * {@code application}.
+     */
     public Blueprint blueprint(StreamsConfig application) {
         return blueprint()
                 .withStoresOf(DefaultStores.in(config, application), DefaultStores.keepHeaders(settings(application)));
     }
 
-    /** For the DSL: returns the graph behind this topology, which also takes internal topics and copartitioned sources. */
+    /**
+     * Returns this topology's mutable node graph. For internal use by the DSL, which also adds internal topics and
+     * co-partitioning requirements to it.
+     */
     public TopologyGraph graph() {
         return graph;
     }

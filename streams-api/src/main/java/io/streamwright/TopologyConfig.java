@@ -27,7 +27,7 @@ public final class TopologyConfig extends AbstractConfig {
     /** The topology's name, or null. It is not used in task ids or internal topic names. */
     public final @Nullable String topologyName;
 
-    /** Always true. */
+    /** Whether exactly-once processing is enabled; always true. */
     public final boolean eosEnabled;
 
     /** The application's settings. */
@@ -66,12 +66,12 @@ public final class TopologyConfig extends AbstractConfig {
     /** Whether {@code build()} refuses internal topics and stores whose names are generated (KIP-1111). */
     public final boolean ensureExplicitInternalResourceNaming;
 
-    /** Always true. */
+    /** Whether store writes commit and abort with their task's transaction; always true. */
     public final boolean transactionalStateStoresEnabled;
 
     private final TopologyOverrides overrides;
 
-    /** Takes the application's settings as they are. */
+    /** Creates a configuration with the application's settings and no topology-level overrides. */
     public TopologyConfig(StreamsConfig configs) {
         this(null, configs, new Properties());
     }
@@ -176,7 +176,7 @@ public final class TopologyConfig extends AbstractConfig {
         /** How many records are fetched ahead for each input partition. */
         public final int maxBufferedSize;
 
-        /** For sources that name no timestamp extractor. */
+        /** The default timestamp extractor, used by sources that do not specify one. */
         public final TimestampExtractor timestampExtractor;
 
         /** Decides about records that cannot be deserialized. */
@@ -185,10 +185,10 @@ public final class TopologyConfig extends AbstractConfig {
         /** The handler for exceptions that a processor throws. */
         public final ProcessingExceptionHandler processingExceptionHandler;
 
-        /** Always true. */
+        /** Whether exactly-once processing is enabled; always true. */
         public final boolean eosEnabled;
 
-        /** Always true. */
+        /** Whether store writes commit and abort with their task's transaction; always true. */
         public final boolean transactionalStateStoresEnabled;
 
         private TaskConfig(TopologyConfig config) {

@@ -25,7 +25,10 @@ final class UnknownSettings {
         this.known = Set.copyOf(known);
     }
 
-    /** Returns one line about all settings without effect; empty if there are none. */
+    /**
+     * Returns a one-line warning that lists the unknown or ignored names in {@code settings}, with spelling
+     * suggestions; empty if there are none.
+     */
     Optional<String> describe(Map<String, ?> settings) {
         Set<String> unknown = new TreeSet<>(settings.keySet());
         unknown.removeIf(name -> isRead(name, settings));

@@ -3,8 +3,8 @@ package io.streamwright;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The results that a task's {@code suppress} operators buffer until stream time advances. Times are in epoch
- * milliseconds.
+ * A summary of the results that a task's {@code suppress} operators buffer until stream time advances. Times are in
+ * epoch milliseconds.
  *
  * @param count the number of buffered windows or rows
  * @param oldestEndMs the earliest buffered window end, or update time for a row without a window

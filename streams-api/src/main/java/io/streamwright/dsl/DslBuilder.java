@@ -120,7 +120,8 @@ public final class DslBuilder {
     }
 
     /**
-     * Adds the plan recorded so far to an empty topology, and returns that topology.
+     * Translates the DSL calls made so far into nodes and stores, adds them to the empty {@code topology}, and returns
+     * it.
      *
      * @throws io.streamwright.errors.TopologyException if names, topics or stores conflict
      */

@@ -75,7 +75,10 @@ final class ForeignKeyLowering {
                 untyped(node.relation().rightSerdes().key()));
     }
 
-    /** Adds the nodes in the same order as Kafka Streams, since the order determines sub-topology numbers. */
+    /**
+     * Adds the join's nodes to the topology in the same order as Kafka Streams, since the order determines sub-topology
+     * numbers.
+     */
     void lower() {
         addRegistration();
         addResponder();
@@ -177,7 +180,11 @@ final class ForeignKeyLowering {
                 null));
     }
 
-    /** Requires a source to be co-partitioned with the sources of a table. */
+    /**
+     * Requires the source node {@code source} to be co-partitioned with the source nodes that feed a table.
+     *
+     * @param table the id of the table's node in the logical plan
+     */
     private void copartition(String source, int table) {
         Set<String> sources = new HashSet<>(plan.sourceNames(table));
         sources.add(source);

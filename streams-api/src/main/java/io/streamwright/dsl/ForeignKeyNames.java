@@ -24,7 +24,12 @@ final class ForeignKeyNames {
         this.given = given;
     }
 
-    /** Generates all names. The order of the calls determines their numbers. */
+    /**
+     * Generates the node, topic and store names of one foreign-key join. They are numbered in the order in which this
+     * method generates them.
+     *
+     * @param given the user's name for the join, from which all names are derived; null for numbered names
+     */
     static ForeignKeyJoin.Names of(PlanRecorder recorder, @Nullable String given) {
         ForeignKeyNames names = new ForeignKeyNames(recorder, given);
         ForeignKeyJoin.Registration registration = new ForeignKeyJoin.Registration(

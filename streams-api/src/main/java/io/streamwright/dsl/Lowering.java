@@ -97,7 +97,8 @@ final class Lowering implements PlanNode.Cases {
     }
 
     /**
-     * Optimizes a plan and adds its nodes to an empty topology.
+     * Optimizes the DSL operations collected in {@code recorder}, adds their nodes and stores to the empty {@code
+     * topology}, and returns it.
      *
      * @throws io.streamwright.errors.TopologyException if names, topics or stores conflict
      */

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 final class PlanRecorder {
-    /** Distinguishes generated topic prefixes from user-provided ones. */
+    /**
+     * Matches generated names such as {@code KSTREAM-MAP-0000000003}, to tell whether the prefix of a repartition topic
+     * was generated or chosen by the user.
+     */
     private static final Pattern GENERATED = Pattern.compile("KSTREAM.*-[0-9]{10}");
 
     private final Map<Integer, PlanNode> nodes = new LinkedHashMap<>();
@@ -38,7 +41,10 @@ final class PlanRecorder {
     /** The location in user code that created each node, by node name. */
     private final Map<String, CallSite> callSites = new HashMap<>();
 
-    /** By node id, because the names of an invalid topology are not unique. */
+    /**
+     * The location in user code that created each node. Keyed by node id, because the names of an invalid topology are
+     * not unique.
+     */
     private final Map<Integer, CallSite> callSitesById = new HashMap<>();
 
     private final Set<String> generated = new HashSet<>();
@@ -47,7 +53,7 @@ final class PlanRecorder {
 
     PlanRecorder() {}
 
-    /** Returns what was recorded so far. */
+    /** Returns the logical plan: the graph of the DSL operations recorded so far. */
     Plan plan() {
         return Plan.of(nodes.values());
     }
@@ -69,10 +75,12 @@ final class PlanRecorder {
     }
 
     /**
-     * Returns the repartition step for a join. An unnamed join reuses the step of the stream's previous join.
+     * Returns the node that repartitions a stream before a join. An unnamed join reuses the node of the stream's
+     * previous join, if any.
      *
      * @param origin the id of the node that produces the stream
-     * @param step records a new step
+     * @param named whether the user named the join
+     * @param step adds a new repartition node to the plan
      */
     Repartition joinStep(int origin, boolean named, Supplier<Repartition> step) {
         Repartition before = joined.get(origin);
@@ -91,7 +99,10 @@ final class PlanRecorder {
         return located(name);
     }
 
-    /** Returns the given node name, or a generated one if it is null. Consumes a number in both cases. */
+    /**
+     * Returns the user's node name {@code given}, or if it is null, {@code prefix} followed by a sequence number. The
+     * sequence advances in both cases, as in Kafka Streams.
+     */
     String nodeName(@Nullable String given, String prefix) {
         String generated = nodeName(prefix);
         return given != null ? located(given) : generated;
@@ -108,12 +119,15 @@ final class PlanRecorder {
         return Map.copyOf(callSites);
     }
 
-    /** Returns the DSL call that added a node. */
+    /** Returns the location in user code of the DSL call that added a node; empty if it is unknown. */
     Optional<CallSite> callSite(PlanNode node) {
         return Optional.ofNullable(callSitesById.getOrDefault(node.id(), callSites.get(node.name())));
     }
 
-    /** Registers and returns a name that was derived from a generated name. */
+    /**
+     * Marks {@code name} as generated rather than chosen by the user, and returns it. Used for names derived from
+     * another generated name.
+     */
     String generated(String name) {
         generated.add(name);
         return name;
@@ -130,9 +144,10 @@ final class PlanRecorder {
     }
 
     /**
-     * Names a repartition topic and its nodes.
+     * Returns the names for a repartition topic and its filter, sink and source nodes.
      *
-     * @param prefix of the topic: given, or the generated name of the operator or store that needs it
+     * @param prefix the start of the topic name: the user's name, or the generated name of the operator or store that
+     *     needs the topic
      */
     RepartitionRoute route(String prefix) {
         String topic = RepartitionRoute.topicOf(prefix);

@@ -106,10 +106,11 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
     }
 
     /**
-     * Adds an aggregation.
+     * Adds the cogroup's aggregation to the logical plan and returns the result table. Each input stream gets its own
+     * processor, and all share one store.
      *
      * @param givenStore the store name; null to generate one
-     * @param keeping creates the materialization for a store name
+     * @param keeping creates the store's definition from its name
      * @param known the serdes of the result
      * @param closing when windows close; empty if not windowed
      * @param work creates the processor supplier for one input stream
@@ -142,8 +143,9 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
     }
 
     /**
-     * Returns the repartition topic prefix of an unnamed stream: the store name for the first such stream, with the
-     * index appended for later ones. Kafka Streams rejects a topology with more than one.
+     * Returns the repartition topic prefix for the cogroup's input stream at {@code index}, if its grouping is unnamed.
+     * The first such stream to be repartitioned uses {@code storeName}; later ones, which Kafka Streams rejects, append
+     * the index.
      */
     private String topicPrefix(String storeName, int index) {
         boolean isTaken =

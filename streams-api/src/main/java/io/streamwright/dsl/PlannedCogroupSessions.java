@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Records session-windowed cogroup aggregations in the plan. */
+/** Implements {@code SessionWindowedCogroupedKStream} by adding each aggregation to the DSL's logical plan. */
 record PlannedCogroupSessions<K extends @Nullable Object, V extends @Nullable Object>(
         PlannedCogroup<K, V> streams, SessionWindows windows) implements SessionWindowedCogroupedKStream<K, V> {
 

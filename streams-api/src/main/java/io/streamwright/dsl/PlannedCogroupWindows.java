@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Records time-windowed cogroup aggregations in the plan. */
+/** Implements {@code TimeWindowedCogroupedKStream} by adding each aggregation to the DSL's logical plan. */
 record PlannedCogroupWindows<K extends @Nullable Object, V extends @Nullable Object>(
         PlannedCogroup<K, V> streams, Windowing windowing) implements TimeWindowedCogroupedKStream<K, V> {
 

@@ -19,7 +19,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a {@code distinct} operator in the plan.
+ * Adds a {@code distinct} operator, which drops duplicate records from {@code stream}, to the DSL's logical plan.
  *
  * @param windowMs the maximum timestamp difference between duplicates
  */
@@ -45,10 +45,11 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
     }
 
     /**
-     * Records the operator, preceded by a repartition step if keys may have changed.
+     * Adds the {@code distinct} operator to the logical plan and returns the deduplicated stream. The input is
+     * repartitioned first if its keys may have changed.
      *
-     * @param identities extracts the identity by which duplicates are detected
-     * @param fallback the identity serde if the settings have none; null for the configured default
+     * @param identities extracts the value by which records are compared to detect duplicates
+     * @param fallback the serde of that value if {@code settings} has none; null for the configured default
      */
     <I extends @Nullable Object> KStream<K, V> by(
             KeyValueMapper<? super K, ? super V, ? extends I> identities,

@@ -73,7 +73,10 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
         return countIn(named, materialized);
     }
 
-    /** Skips a generated store name to match Kafka Streams; see {@link PlanRecorder}. */
+    /**
+     * Advances the counter that numbers generated names, where Kafka Streams generates a store name that it does not
+     * use. Later node, store and topic names thus match those of Kafka Streams.
+     */
     void takeNumber() {
         recorder.storeName(AGGREGATE);
     }
@@ -129,11 +132,12 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
     }
 
     /**
-     * Adds an aggregation.
+     * Adds an aggregation of this grouped stream to the logical plan and returns the result table. The input is
+     * repartitioned first if its keys may have changed.
      *
      * @param prefix the prefix of generated names
      * @param givenStore the store name; null to generate one
-     * @param keeping creates the materialization for a store name
+     * @param keeping creates the store's definition from its name
      * @param known the serdes of the result
      */
     <KR extends @Nullable Object, A extends @Nullable Object> KTable<KR, A> aggregate(
@@ -184,10 +188,11 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
     }
 
     /**
-     * Adds or reuses a repartition step.
+     * Returns the node that repartitions this stream for an aggregation. A node is added unless {@code before} is given
+     * or this grouping is named and already has one.
      *
      * @param prefix the topic prefix if the grouping is unnamed
-     * @param before the step of an earlier aggregation of the same cogroup, or null
+     * @param before the repartition node of an earlier aggregation of the same cogroup, or null
      */
     Repartition repartition(String prefix, @Nullable Repartition before) {
         RepartitionRoute route = recorder.route(name != null ? name : prefix);
@@ -216,7 +221,7 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
         return name != null;
     }
 
-    /** Returns the node whose output is grouped. */
+    /** Returns the id of the logical plan node that produces the stream being grouped. */
     int origin() {
         return stream.origin();
     }

@@ -29,7 +29,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Records session-windowed aggregations in the plan. */
+/** Implements {@code SessionWindowedKStream} by adding each aggregation to the DSL's logical plan. */
 record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
         PlannedGroupedStream<K, V> grouped, SessionWindows windows, EmitStrategy emission)
         implements SessionWindowedKStream<K, V> {
@@ -120,7 +120,10 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
                 timeMs -> timeMs + 1);
     }
 
-    /** Describes the session gap. The text is stored, and compared with that of later deployments. */
+    /**
+     * Returns the inactivity gap as text, such as "gap 5000 ms". The text is persisted and compared at later startups
+     * to detect a changed window definition.
+     */
     static String definition(SessionWindows windows) {
         return "gap " + windows.inactivityGap() + " ms";
     }

@@ -324,7 +324,13 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
                 .with(joiner);
     }
 
-    /** Returns the id of the node that feeds a join, which is a repartition step if keys may have changed. */
+    /**
+     * Repartitions this stream for a join if its keys may have changed, and returns the id of the node that the join
+     * reads from.
+     *
+     * @param given the user's name for the repartition topic; null to derive it from this stream's name
+     * @param known the serdes of the repartition topic
+     */
     int byKeyForJoin(@Nullable String given, SerdePair<K, V> known) {
         if (!rekeyed) {
             return origin;
@@ -383,7 +389,12 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         return new PlannedStream<>(recorder, step.id(), node, new SerdePair<K, VOut>(serdes.key(), null), rekeyed);
     }
 
-    /** Records an automatic repartition step for a key-based operator. */
+    /**
+     * Adds a node that repartitions this stream by key for a join, aggregation or other key-based operator.
+     *
+     * @param route the names of the repartition topic and its nodes
+     * @param known the serdes of the repartition topic
+     */
     Repartition byKey(RepartitionRoute route, SerdePair<K, V> known) {
         return repartition(route, Repartition.Payload.STREAM, known, null, OptionalInt.empty());
     }
@@ -466,7 +477,12 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         return recorder.add(id -> new StreamStep(id, node, List.of(origin), Effect.OPAQUE, work, stores));
     }
 
-    /** Records a stateless operator on this stream. */
+    /**
+     * Adds a stateless operator on this stream to the logical plan.
+     *
+     * @param node the operator's name
+     * @param effect tells the optimizer whether the operator changes keys or values
+     */
     StreamStep step(String node, Effect effect, ProcessorSupplier<?, ?, ?, ?> work) {
         return step(node, effect, new StepWork.FreeKey(work));
     }
@@ -487,7 +503,12 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         return new NamedSettings(requireNonNull(named, "named cannot be null")).name();
     }
 
-    /** Returns the stream that an operator applied to this stream produces. */
+    /**
+     * Returns the output stream of the operator {@code step}.
+     *
+     * @param known the serdes that downstream operators inherit
+     * @param keysChanged whether the output must be repartitioned before a key-based operator
+     */
     <KOut extends @Nullable Object, VOut extends @Nullable Object> PlannedStream<KOut, VOut> after(
             StreamStep step, SerdePair<KOut, VOut> known, boolean keysChanged) {
         return new PlannedStream<>(recorder, step.id(), step.name(), known, keysChanged);

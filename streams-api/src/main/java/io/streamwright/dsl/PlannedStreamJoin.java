@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Records a stream-stream join in the plan. */
+/** Adds a windowed stream-stream join, with its stores and repartition topics, to the DSL's logical plan. */
 final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object> {
     private final PlanRecorder recorder;
     private final PlannedStream<K, V1> left;
@@ -45,7 +45,8 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
     }
 
     /**
-     * Validates the arguments of a join.
+     * Validates the arguments of a stream-stream join and returns the join, which {@code with} then adds to the logical
+     * plan.
      *
      * @throws IllegalArgumentException if the other stream belongs to another builder
      * @throws io.streamwright.errors.TopologyException if the store suppliers or names are invalid
@@ -68,7 +69,9 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
         return new PlannedStreamJoin<>(left, right, bounds, settings);
     }
 
-    /** Records the join. */
+    /**
+     * Adds the join's nodes and stores to the logical plan, and returns the stream of the results of {@code joiner}.
+     */
     <VOut extends @Nullable Object> KStream<K, VOut> with(ValueJoinerWithKey<?, ?, ?, ?> joiner) {
         String given = settings.name();
         SerdePair<K, V1> leftSerdes = settings.leftSerdes().or(left.serdes());

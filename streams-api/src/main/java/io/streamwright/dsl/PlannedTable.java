@@ -240,7 +240,15 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
         return new PlannedTable<>(recorder, step.id(), known, queryable);
     }
 
-    /** The operator-specific components of a {@link TableTransform}. */
+    /**
+     * The parts of a {@link TableTransform} that differ between {@code filter}, {@code mapValues} and {@code
+     * transformValues}.
+     *
+     * @param operation creates the processor that transforms updates
+     * @param rows transforms a row that a join looks up, if the result is not materialized
+     * @param demand whether the operator uses old values from its parent table
+     * @param connected the names of the user's stores that the operator accesses
+     */
     private record RowWork(
             TableOperation operation, RowOperation<?, ?, ?> rows, OldValueDemand demand, List<String> connected) {}
 

@@ -28,7 +28,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Records time-windowed aggregations in the plan. */
+/** Implements {@code TimeWindowedKStream} by adding each aggregation to the DSL's logical plan. */
 record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object>(
         PlannedGroupedStream<K, V> grouped, Windowing windowing, EmitStrategy emission)
         implements TimeWindowedKStream<K, V> {

@@ -17,10 +17,16 @@ import java.util.Map;
  * thread.
  */
 final class SharedStores {
-    /** Keyed by identity, so that two distinct stores with the same name are still reported as an error. */
+    /**
+     * The builder created for each shared store. Keyed by identity, so that two distinct stores with the same name are
+     * still reported as an error.
+     */
     private final IdentityHashMap<Materialization, StoreBuilder<?>> builders = new IdentityHashMap<>();
 
-    /** The stores of steps that are recorded before the join or cogroup they belong to, by step id. */
+    /**
+     * The store that each input processor of a stream-stream join or cogroup writes, by the processor's node id in the
+     * logical plan.
+     */
     private final Map<Integer, Materialization> ofSteps = new HashMap<>();
 
     private SharedStores() {}
@@ -50,7 +56,10 @@ final class SharedStores {
         return store == null ? List.of() : List.of(builder(store));
     }
 
-    /** Returns the one builder of a store. */
+    /**
+     * Returns the builder for {@code store}, creating it on first use, so that all processors that share the store get
+     * the same instance.
+     */
     StoreBuilder<?> builder(Materialization store) {
         return builders.computeIfAbsent(store, kept -> kept.builder().get());
     }

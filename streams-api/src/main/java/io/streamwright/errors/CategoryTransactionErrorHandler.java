@@ -84,7 +84,10 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
                 .responseTo(context.attempt());
     }
 
-    /** Collects rules. Owner: the thread that makes it. */
+    /**
+     * Builds a handler by replacing the default rules of individual error categories. Use only on the thread that
+     * creates it.
+     */
     public static final class Builder {
 
         private final Map<ErrorCategory, Rule> rules = rulesByDefault();

@@ -50,7 +50,10 @@ final class DeadLetters {
         return List.of(deadLetter);
     }
 
-    /** A header without a value says that there is none: no message, or no topic in a punctuation. */
+    /**
+     * Encodes the value of a dead letter header as UTF-8. Null stays null, as for an exception without a message, or
+     * the topic in a punctuation.
+     */
     private static byte @Nullable [] bytes(@Nullable String text) {
         return text == null ? null : text.getBytes(UTF_8);
     }

@@ -28,7 +28,8 @@ public interface DeserializationExceptionHandler extends Configurable {
     default void configure(Map<String, ?> configs) {}
 
     /**
-     * Handles an error in a {@link Legacy} handler.
+     * Returns how to handle an input record that cannot be deserialized. Called only if the handler implements {@link
+     * Legacy}.
      *
      * @deprecated override {@link #handleError}
      */
@@ -40,7 +41,8 @@ public interface DeserializationExceptionHandler extends Configurable {
     }
 
     /**
-     * Handles an error in a {@link Legacy} handler.
+     * Returns how to handle an input record that cannot be deserialized. Called only if the handler implements {@link
+     * Legacy}.
      *
      * @deprecated override {@link #handleError}
      */
@@ -57,10 +59,10 @@ public interface DeserializationExceptionHandler extends Configurable {
         /** The task fails and aborts its transaction. */
         FAIL(1, "FAIL");
 
-        /** A name for logs. */
+        /** The name of this constant, for log messages. */
         public final String name;
 
-        /** A number that will not change. */
+        /** The numeric id of this constant, which is stable across releases. */
         public final int id;
 
         Result(int id, String name) {
@@ -69,7 +71,7 @@ public interface DeserializationExceptionHandler extends Configurable {
         }
     }
 
-    /** What happens to the record, and dead letters for it. Immutable. */
+    /** The handler's decision about a failed record, with the dead letters to write. Immutable. */
     final class Response {
 
         private final Result result;
@@ -82,7 +84,7 @@ public interface DeserializationExceptionHandler extends Configurable {
         }
 
         /**
-         * Fails the task, with dead letters that outlive its transaction.
+         * Fails the task. The given dead letter records are written even though the task's transaction is aborted.
          *
          * @param deadLetterQueueRecords null for none
          */
@@ -121,8 +123,9 @@ public interface DeserializationExceptionHandler extends Configurable {
     }
 
     /**
-     * Implement this type to override {@code handle} instead of {@link #handleError}, which is abstract so that a
-     * handler can be a lambda. The porting command makes that change.
+     * The interface for Kafka Streams handlers that still override the deprecated {@code handle}. It implements {@link
+     * #handleError}, which is otherwise abstract so that a handler can be a lambda. The command that ports Kafka
+     * Streams code switches such handlers to this interface.
      *
      * @deprecated override {@link #handleError}
      */

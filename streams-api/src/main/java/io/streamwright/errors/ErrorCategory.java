@@ -3,7 +3,10 @@ package io.streamwright.errors;
 import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
 
-/** What an error means for the transaction that it met, in the order of severity (KIP-1050). */
+/**
+ * The categories of transaction errors, which determine how a task recovers. Listed in order of increasing severity
+ * (KIP-1050).
+ */
 public enum ErrorCategory {
 
     /**

@@ -17,10 +17,10 @@ import java.util.Optional;
 public interface ErrorClassifier {
 
     /**
-     * Returns the error's category.
+     * Returns the category of a transaction error, which determines how the task recovers.
      *
      * @param error as it was thrown, or given to a callback
-     * @param api which side of the transaction raised it
+     * @param api whether it came from sending a record or from a transactional call such as a commit
      */
     ErrorCategory classify(Throwable error, TransactionApi api);
 

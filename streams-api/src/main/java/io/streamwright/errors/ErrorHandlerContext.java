@@ -7,10 +7,11 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where in a topology, and at which input record, a record-level error was met (KIP-1033, KIP-1034).
+ * Tells an exception handler in which task and node, and for which input record, an error occurred (KIP-1033,
+ * KIP-1034).
  *
- * <p>Valid during the call that it was passed to. In a punctuation there is no input record: topic, raw key and raw value are null,
- * partition and offset are -1, and there are no headers.
+ * <p>Valid during the call that it was passed to. In a punctuation there is no input record: topic, raw key and raw
+ * value are null, partition and offset are -1, and there are no headers.
  */
 public interface ErrorHandlerContext {
 
@@ -27,27 +28,28 @@ public interface ErrorHandlerContext {
     /** Returns the headers of the input record; empty in a punctuation. */
     Headers headers();
 
-    /** Returns the name of the source, processor or sink that met the error. */
+    /** Returns the name of the source, processor or sink in which the error occurred. */
     String processorNodeId();
 
-    /** Returns the task that met the error. */
+    /** Returns the id of the task in which the error occurred. */
     TaskId taskId();
 
     /** Returns the timestamp of the input record, or of the punctuation, in milliseconds since the epoch. */
     long timestamp();
 
     /**
-     * Returns the input record's key as it was read. Of a record from a repartition topic this is the key in that topic, not the one
-     * in the topic that it was made from.
+     * Returns the input record's serialized key. After a repartition this is the key read from the repartition topic,
+     * not from the original source topic.
      *
-     * @return null if the record has no key, in a punctuation, or if it was not kept
+     * @return null if the record has no key, in a punctuation, or if the bytes are no longer available
      */
     byte @Nullable [] sourceRawKey();
 
     /**
-     * Returns the input record's value as it was read, with the restriction of {@link #sourceRawKey()}.
+     * Returns the input record's serialized value. After a repartition this is the value read from the repartition
+     * topic, not from the original source topic.
      *
-     * @return null if the record has no value, in a punctuation, or if it was not kept
+     * @return null if the record has no value, in a punctuation, or if the bytes are no longer available
      */
     byte @Nullable [] sourceRawValue();
 

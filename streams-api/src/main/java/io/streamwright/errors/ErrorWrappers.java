@@ -7,7 +7,7 @@ import org.apache.kafka.common.KafkaException;
 /** Unwraps errors from generic wrapper exceptions. */
 final class ErrorWrappers {
 
-    /** Bounds the search through causes, which may form a ring. */
+    /** The maximum number of wrapper exceptions to unwrap, in case the cause chain has a cycle. */
     private static final int MAX_WRAPPERS = 32;
 
     private ErrorWrappers() {}

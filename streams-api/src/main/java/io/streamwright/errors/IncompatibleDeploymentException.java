@@ -4,7 +4,7 @@ package io.streamwright.errors;
 public class IncompatibleDeploymentException extends StreamsException {
     private static final long serialVersionUID = 1L;
 
-    /** Names the stores, what changed, and the remedies. */
+    /** Creates an exception whose message names the incompatible stores, what changed, and how to resolve it. */
     public IncompatibleDeploymentException(String message) {
         super(message);
     }

@@ -1,6 +1,6 @@
 package io.streamwright.errors;
 
-/** A store that cannot be used: it is unknown, closed, or not here. */
+/** Indicates that a store cannot be used because it is unknown, closed, or not hosted on this instance. */
 public class InvalidStateStoreException extends StreamsException {
 
     private static final long serialVersionUID = 1L;

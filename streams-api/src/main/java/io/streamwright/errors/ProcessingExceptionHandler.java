@@ -31,7 +31,8 @@ public interface ProcessingExceptionHandler extends Configurable {
     default void configure(Map<String, ?> configs) {}
 
     /**
-     * Handles an error in a {@link Legacy} handler.
+     * Returns how to handle an exception from a processor or punctuator. Called only if the handler implements {@link
+     * Legacy}.
      *
      * @deprecated override {@link #handleError}
      */
@@ -44,17 +45,18 @@ public interface ProcessingExceptionHandler extends Configurable {
     /** What happens to the record. */
     enum Result {
         /**
-         * The processor's work on the record ends, and with it the punctuation, if it was one. What it has forwarded or stored until
-         * then stays, and so does what other processors did about the same input record.
+         * Processing continues, skipping the rest of the failed {@code process} or punctuator call. Records already
+         * forwarded and store writes already made are kept, including those of other processors for the same input
+         * record.
          */
         RESUME(1, "RESUME"),
         /** The task fails and aborts its transaction. */
         FAIL(2, "FAIL");
 
-        /** A name for logs. */
+        /** The name of this constant, for log messages. */
         public final String name;
 
-        /** A number that will not change. */
+        /** The numeric id of this constant, which is stable across releases. */
         public final int id;
 
         Result(int id, String name) {
@@ -63,7 +65,7 @@ public interface ProcessingExceptionHandler extends Configurable {
         }
     }
 
-    /** What happens to the record, and dead letters for it. Immutable. */
+    /** The handler's decision about a failed record, with the dead letters to write. Immutable. */
     final class Response {
 
         private final Result result;
@@ -76,7 +78,7 @@ public interface ProcessingExceptionHandler extends Configurable {
         }
 
         /**
-         * Fails the task, with dead letters that outlive its transaction.
+         * Fails the task. The given dead letter records are written even though the task's transaction is aborted.
          *
          * @param deadLetterQueueRecords null for none
          */
@@ -115,8 +117,9 @@ public interface ProcessingExceptionHandler extends Configurable {
     }
 
     /**
-     * Implement this type to override {@code handle} instead of {@link #handleError}, which is abstract so that a
-     * handler can be a lambda. The porting command makes that change.
+     * The interface for Kafka Streams handlers that still override the deprecated {@code handle}. It implements {@link
+     * #handleError}, which is otherwise abstract so that a handler can be a lambda. The command that ports Kafka
+     * Streams code switches such handlers to this interface.
      *
      * @deprecated override {@link #handleError}
      */

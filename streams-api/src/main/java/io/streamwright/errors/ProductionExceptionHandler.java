@@ -7,20 +7,21 @@ import org.apache.kafka.common.Configurable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what happens to an output record that cannot be serialized or that the log refuses (KIP-210, KIP-399, KIP-1034).
+ * Decides what happens to an output record that cannot be serialized or is rejected when sent (KIP-210, KIP-399,
+ * KIP-1034).
  *
- * <p>Set by {@code production.exception.handler}. Called on the worker's thread; one handler may serve several workers, so it
- * must be thread-safe.
+ * <p>Set by {@code production.exception.handler}. Called on the task's stream thread; one handler may serve several
+ * threads, so it must be thread-safe.
  */
 @FunctionalInterface
 public interface ProductionExceptionHandler extends Configurable {
 
     /**
-     * Decides about a record that the log refused.
+     * Returns how to handle an output record that could not be sent.
      *
-     * @param context where it happened
-     * @param record the record, serialized
-     * @param exception why it was refused
+     * @param context the task, node and input record for which the error occurred
+     * @param record the serialized output record
+     * @param exception why the send failed
      */
     Response handleError(ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception exception);
 
@@ -44,7 +45,8 @@ public interface ProductionExceptionHandler extends Configurable {
     default void configure(Map<String, ?> configs) {}
 
     /**
-     * Handles an error in a {@link Legacy} handler.
+     * Returns how to handle an output record that could not be sent. Called only if the handler implements {@link
+     * Legacy}.
      *
      * @deprecated override {@link #handleError}
      */
@@ -55,7 +57,8 @@ public interface ProductionExceptionHandler extends Configurable {
     }
 
     /**
-     * Handles an error in a {@link Legacy} handler.
+     * Returns how to handle an output record that could not be sent. Called only if the handler implements {@link
+     * Legacy}.
      *
      * @deprecated override {@link #handleError}
      */
@@ -98,10 +101,10 @@ public interface ProductionExceptionHandler extends Configurable {
         /** The record is sent again. */
         RETRY(2, "RETRY");
 
-        /** A name for logs. */
+        /** The name of this constant, for log messages. */
         public final String name;
 
-        /** A number that will not change. */
+        /** The numeric id of this constant, which is stable across releases. */
         public final int id;
 
         Result(int id, String name) {
@@ -118,7 +121,7 @@ public interface ProductionExceptionHandler extends Configurable {
         VALUE
     }
 
-    /** What happens to the record, and dead letters for it. Immutable. */
+    /** The handler's decision about a failed record, with the dead letters to write. Immutable. */
     final class Response {
 
         private final Result result;
@@ -131,7 +134,7 @@ public interface ProductionExceptionHandler extends Configurable {
         }
 
         /**
-         * Fails the task, with dead letters that outlive its transaction.
+         * Fails the task. The given dead letter records are written even though the task's transaction is aborted.
          *
          * @param deadLetterQueueRecords null for none
          */
@@ -175,8 +178,9 @@ public interface ProductionExceptionHandler extends Configurable {
     }
 
     /**
-     * Implement this type to override {@code handle} instead of {@link #handleError}, which is abstract so that a
-     * handler can be a lambda. The porting command makes that change.
+     * The interface for Kafka Streams handlers that still override the deprecated {@code handle}. It implements {@link
+     * #handleError}, which is otherwise abstract so that a handler can be a lambda. The command that ports Kafka
+     * Streams code switches such handlers to this interface.
      *
      * @deprecated override {@link #handleError}
      */

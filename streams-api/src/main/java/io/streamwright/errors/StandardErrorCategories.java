@@ -85,10 +85,10 @@ final class StandardErrorCategories {
     private StandardErrorCategories() {}
 
     /**
-     * Categories of one exception.
+     * The error categories of one exception class, depending on which call raised it.
      *
-     * @param producer if writing records raised it
-     * @param transaction if the transaction itself raised it
+     * @param producer the category if sending a record raised it
+     * @param transaction the category if a transactional call, such as a commit or abort, raised it
      */
     record Row(ErrorCategory producer, ErrorCategory transaction) {
         ErrorCategory category(TransactionApi api) {
@@ -99,7 +99,7 @@ final class StandardErrorCategories {
         }
     }
 
-    /** Returns the table, by the names of the exception classes. */
+    /** Returns the error categories of all known exceptions, by fully qualified class name. */
     static ImmutableMap<String, Row> byClassName() {
         Table table = new Table();
         retriable(table);
@@ -211,7 +211,10 @@ final class StandardErrorCategories {
                 InvalidTxnTimeoutException.class);
     }
 
-    /** Collects rows. An error from an API that is not expected to raise it is application-recoverable. */
+    /**
+     * Builds the map from exception class names to error categories. An exception registered only for sends, or only
+     * for transactional calls, is application-recoverable if the other kind of call raises it.
+     */
     private static final class Table {
         final ImmutableMap.Builder<String, Row> rows = ImmutableMap.builder();
 

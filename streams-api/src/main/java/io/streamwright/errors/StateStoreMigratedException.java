@@ -1,6 +1,9 @@
 package io.streamwright.errors;
 
-/** A store that was closed while it was read, because its task has moved or closes: ask again (KIP-216). */
+/**
+ * Indicates that a store was closed during a query, because its task has migrated or is closing. Retry the query
+ * (KIP-216).
+ */
 public class StateStoreMigratedException extends InvalidStateStoreException {
 
     private static final long serialVersionUID = 1L;

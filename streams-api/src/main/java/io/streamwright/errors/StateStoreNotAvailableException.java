@@ -1,6 +1,6 @@
 package io.streamwright.errors;
 
-/** A store that cannot be read and will not come back by itself (KIP-216). */
+/** Indicates that a store cannot be queried, and that waiting and retrying will not help (KIP-216). */
 public class StateStoreNotAvailableException extends InvalidStateStoreException {
 
     private static final long serialVersionUID = 1L;

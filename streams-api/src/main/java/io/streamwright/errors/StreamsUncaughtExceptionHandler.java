@@ -1,9 +1,9 @@
 package io.streamwright.errors;
 
 /**
- * Decides what happens when an exception ends a worker.
+ * Decides what happens when a stream thread fails with an uncaught exception.
  *
- * <p>Called by the worker that ends; one handler serves all, so it must be thread-safe.
+ * <p>Called on the failing thread; one handler serves all threads, so it must be thread-safe.
  */
 @FunctionalInterface
 public interface StreamsUncaughtExceptionHandler {
@@ -11,19 +11,19 @@ public interface StreamsUncaughtExceptionHandler {
     /** Returns how to respond to the uncaught exception. */
     StreamThreadExceptionResponse handle(Throwable exception);
 
-    /** What happens when an exception ends a worker. */
+    /** The possible responses to an uncaught exception in a stream thread. */
     enum StreamThreadExceptionResponse {
-        /** Another worker takes over the tasks of the one that ended. */
+        /** The application continues: the failed task is retried from its last commit. */
         REPLACE_THREAD(0, "REPLACE_THREAD"),
         /** This instance of the application stops. */
         SHUTDOWN_CLIENT(1, "SHUTDOWN_CLIENT"),
         /** Every instance of the application stops. */
         SHUTDOWN_APPLICATION(2, "SHUTDOWN_APPLICATION");
 
-        /** A name for logs. */
+        /** The name of this constant, for log messages. */
         public final String name;
 
-        /** A number that will not change. */
+        /** The numeric id of this constant, which is stable across releases. */
         public final int id;
 
         StreamThreadExceptionResponse(int id, String name) {

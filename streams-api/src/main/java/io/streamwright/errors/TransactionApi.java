@@ -1,9 +1,15 @@
 package io.streamwright.errors;
 
-/** Which side of a transaction raised an error; for one exception the category depends on it (KIP-1050). */
+/**
+ * The kind of producer call that raised an error: sending a record, or managing the transaction. The same exception can
+ * have a different error category for each (KIP-1050).
+ */
 public enum TransactionApi {
     /** A produce request or its callback. */
     PRODUCER,
-    /** The transaction itself: opening an id, adding partitions or offsets, committing, aborting. */
+    /**
+     * A call that manages the transaction: initializing the transactional id, adding partitions or offsets, committing
+     * or aborting.
+     */
     TRANSACTION
 }

@@ -24,7 +24,7 @@ public final class TransactionErrorResponse {
         REINITIALIZE,
         /** The transaction is aborted and this instance of the application stops; its other tasks commit first. */
         SHUTDOWN_CLIENT,
-        /** As {@link #SHUTDOWN_CLIENT}, for every instance of the application. */
+        /** The transaction is aborted and every instance of the application stops; the other tasks commit first. */
         SHUTDOWN_APPLICATION;
 
         /** Returns the actions that can be taken for an error of the category; the others are refused. */
@@ -36,13 +36,18 @@ public final class TransactionErrorResponse {
             };
         }
 
-        /** Returns this action and all more severe ones, which recover from the same errors. */
+        /**
+         * Returns {@code lightest} and all more severe actions, since each of them also handles any error that {@code
+         * lightest} does.
+         */
         private static Set<Action> from(Action lightest) {
             return Collections.unmodifiableSet(EnumSet.range(lightest, SHUTDOWN_APPLICATION));
         }
     }
 
-    /** The longest backoff: more is an error in a calculation. */
+    /**
+     * The longest backoff that a response may specify. A longer one is assumed to be a miscalculation and is rejected.
+     */
     static final Duration MAX_BACKOFF = Duration.ofDays(365);
 
     private final Action action;

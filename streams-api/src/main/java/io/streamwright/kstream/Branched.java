@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public class Branched<K extends @Nullable Object, V extends @Nullable Object>
         implements NamedOperation<Branched<K, V>> {
 
-    /** Appended to the split's name; null: the branch's number. */
+    /** The branch's name, which is appended to the name of the split; null to use the branch's position instead. */
     protected final @Nullable String name;
 
     /** Transforms the branch before it is added to the map of branches. */

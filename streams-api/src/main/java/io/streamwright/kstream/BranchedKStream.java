@@ -20,7 +20,11 @@ public interface BranchedKStream<K extends @Nullable Object, V extends @Nullable
     /** Adds a branch for the records that satisfy the predicate, and returns this object. */
     BranchedKStream<K, V> branch(Predicate<? super K, ? super V> predicate, Branched<K, V> branched);
 
-    /** Ends the split with a branch for all other records, under the number 0. */
+    /**
+     * Ends the split with a default branch for the records that match no predicate.
+     *
+     * @return the branches by name; the default branch has the split's name followed by {@code 0}
+     */
     Map<String, KStream<K, V>> defaultBranch();
 
     /**

@@ -33,7 +33,7 @@ public interface CogroupedKStream<K extends @Nullable Object, VOut extends @Null
         return aggregate(initializer, Named.unnamed());
     }
 
-    /** Aggregates the records of each key, under a name. */
+    /** Aggregates the records of each key, using {@code named} as the prefix of the processor names. */
     default KTable<K, VOut> aggregate(Initializer<VOut> initializer, Named named) {
         return aggregate(initializer, named, Materialized.with(null, null));
     }

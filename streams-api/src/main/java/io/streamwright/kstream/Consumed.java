@@ -60,12 +60,10 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * Sets all but the name.
+     * Creates options with the given serdes, timestamp extractor and offset reset policy. A null argument selects the
+     * configured default.
      *
-     * @param keySerde null: the configured default
-     * @param valueSerde null: the configured default
-     * @param timestampExtractor null: the configured default
-     * @param resetPolicy where to start without a committed offset; null: as configured
+     * @param resetPolicy where to start without a committed offset
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> Consumed<K, V> with(
             @Nullable Serde<K> keySerde,
@@ -118,7 +116,10 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
         return with((AutoOffsetReset) resetPolicy);
     }
 
-    /** Sets the name of the source; a table adds {@code -source} to it. */
+    /**
+     * Creates options that name the source node. For a table, the name goes to the table's processor, and the source
+     * node gets it with {@code -source} appended.
+     */
     public static <K extends @Nullable Object, V extends @Nullable Object> Consumed<K, V> as(
             @Nullable String processorName) {
         return new Consumed<>(null, null, null, null, processorName);

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 public class Grouped<K extends @Nullable Object, V extends @Nullable Object> implements NamedOperation<Grouped<K, V>> {
 
-    /** Serde of the keys; null: the configured default. */
+    /** The key serde; null selects the configured default. */
     protected final @Nullable Serde<K> keySerde;
 
-    /** Serde of the values; null: the configured default. */
+    /** The value serde; null selects the configured default. */
     protected final @Nullable Serde<V> valueSerde;
 
     /** The prefix of the repartition topic's name; null to use the name of the aggregation's store. */
@@ -26,27 +26,27 @@ public class Grouped<K extends @Nullable Object, V extends @Nullable Object> imp
         this.valueSerde = valueSerde;
     }
 
-    /** Copies settings. */
+    /** Creates a copy of the given options. */
     protected Grouped(Grouped<K, V> grouped) {
         this(grouped.name, grouped.keySerde, grouped.valueSerde);
     }
 
     /**
-     * Sets the name. A grouping that is named shares one repartition topic between all its aggregations.
+     * Creates grouping options with the given name. All aggregations of a named grouping share one repartition topic.
      *
-     * @param name start of the repartition topic's name and of the names of its nodes; null: generated
+     * @param name the name prefix of the repartition topic and its processor nodes; null to generate one
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> Grouped<K, V> as(@Nullable String name) {
         return new Grouped<>(name, null, null);
     }
 
-    /** Sets the key serde; null: the configured default. */
+    /** Creates grouping options with the given key serde; null selects the configured default. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Grouped<K, V> keySerde(
             @Nullable Serde<K> keySerde) {
         return new Grouped<>(null, keySerde, null);
     }
 
-    /** Sets the value serde; null: the configured default. */
+    /** Creates grouping options with the given value serde; null selects the configured default. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Grouped<K, V> valueSerde(
             @Nullable Serde<V> valueSerde) {
         return new Grouped<>(null, null, valueSerde);
@@ -61,7 +61,7 @@ public class Grouped<K extends @Nullable Object, V extends @Nullable Object> imp
         return new Grouped<>(name, keySerde, valueSerde);
     }
 
-    /** Sets the serdes; null: the configured default. */
+    /** Creates grouping options with the given serdes; a null serde selects the configured default. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Grouped<K, V> with(
             @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
         return new Grouped<>(null, keySerde, valueSerde);

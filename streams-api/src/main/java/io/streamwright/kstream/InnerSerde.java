@@ -14,11 +14,14 @@ final class InnerSerde {
     private InnerSerde() {}
 
     /**
-     * Returns {@code given} or, if that is null, an instance of the configured class.
+     * Returns the serializer or deserializer for the key inside a windowed key: {@code given} or, if that is null, a
+     * new instance of the class named in {@code configs}.
      *
-     * @param preferred the name of a setting whose value is a class or class name
+     * @param preferred the setting that holds the class or class name; if it is unset, {@code
+     *     windowed.inner.class.serde} is read
      * @param type the serializer or deserializer interface
-     * @throws IllegalArgumentException if neither is present, or they conflict
+     * @param given the instance that the user passed to the constructor, if any
+     * @throws IllegalArgumentException if there is neither an instance nor a configured class, or they conflict
      * @throws ConfigException if the class cannot be instantiated
      */
     @SuppressWarnings("unchecked") // the configuration determines the key type

@@ -6,17 +6,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far apart in time two records of joined streams may be. Immutable.
+ * The maximum timestamp difference between matching records of a stream-stream join. Immutable.
  *
- * <p>A record of this stream at a time joins records of the other stream from {@link #beforeMs} before it to {@link #afterMs} after
- * it, both ends inside. Either may be negative as long as the sum is not: with -5 and 10 the other record has to be 5 to 10 ms later.
+ * <p>A left record joins the right records from {@link #beforeMs} before its timestamp to {@link #afterMs} after it,
+ * both inclusive. Either may be negative as long as the sum is not: with -5 and 10 the right record must be 5 to 10 ms
+ * later.
  */
 public class JoinWindows extends Windows<Window> {
 
-    /** How much earlier the other record may be, in ms; if negative, how much later it has to be. */
+    /**
+     * How much earlier than a left record a matching right record may be, in ms; if negative, how much later it must
+     * be.
+     */
     public final long beforeMs;
 
-    /** How much later the other record may be, in ms; if negative, how much earlier it has to be. */
+    /**
+     * How much later than a left record a matching right record may be, in ms; if negative, how much earlier it must
+     * be.
+     */
     public final long afterMs;
 
     private final long graceMs;
@@ -24,7 +31,7 @@ public class JoinWindows extends Windows<Window> {
     /** Whether a left or outer join emits an unmatched record only after its window has closed. */
     protected final boolean enableSpuriousResultFix;
 
-    /** Copies windows. */
+    /** Creates a copy of the given join windows. */
     protected JoinWindows(JoinWindows joinWindows) {
         this(joinWindows.beforeMs, joinWindows.afterMs, joinWindows.graceMs, joinWindows.enableSpuriousResultFix);
     }
@@ -99,22 +106,22 @@ public class JoinWindows extends Windows<Window> {
     }
 
     /**
-     * Returns a copy with the given limit on how much earlier the other record may be.
+     * Returns a copy with the given limit on how much earlier than a left record a matching right record may be.
      *
-     * @param timeDifference if negative, the other record must be at least that much later
-     * @throws IllegalArgumentException if the sum of both limits is negative or overflows a {@code long} in
-     *     milliseconds
+     * @param timeDifference if negative, the right record must be at least that much later
+     * @throws IllegalArgumentException if the sum of the {@code before} and {@code after} limits is negative or
+     *     overflows a {@code long} in milliseconds
      */
     public JoinWindows before(Duration timeDifference) throws IllegalArgumentException {
         return new JoinWindows(Periods.ms(timeDifference, "timeDifference"), afterMs, graceMs, enableSpuriousResultFix);
     }
 
     /**
-     * Returns a copy with the given limit on how much later the other record may be.
+     * Returns a copy with the given limit on how much later than a left record a matching right record may be.
      *
-     * @param timeDifference if negative, the other record must be at least that much earlier
-     * @throws IllegalArgumentException if the sum of both limits is negative or overflows a {@code long} in
-     *     milliseconds
+     * @param timeDifference if negative, the right record must be at least that much earlier
+     * @throws IllegalArgumentException if the sum of the {@code before} and {@code after} limits is negative or
+     *     overflows a {@code long} in milliseconds
      */
     public JoinWindows after(Duration timeDifference) throws IllegalArgumentException {
         return new JoinWindows(

@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, VRight extends @Nullable Object>
         implements NamedOperation<Joined<K, VLeft, VRight>> {
 
-    /** Serde of the keys; null: the stream's, else the configured default. */
+    /** The key serde; null inherits from the stream, or else from the configuration. */
     protected final @Nullable Serde<K> keySerde;
 
-    /** Serde of the stream's values; null: the stream's, else the configured default. */
+    /** The serde of the stream's values; null inherits from the stream, or else from the configuration. */
     protected final @Nullable Serde<VLeft> leftValueSerde;
 
     /** The table's value serde; ignored, because the table has its own. */
     protected final @Nullable Serde<VRight> rightValueSerde;
 
-    /** The join's name, with which that of the repartition topic starts; null: generated. */
+    /** The join's name, which also prefixes the repartition topic's name; null to generate one. */
     protected final @Nullable String name;
 
     /** How long stream records are buffered to wait for out-of-order table updates; null for no buffering. */
@@ -43,7 +43,7 @@ public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, 
         this.gracePeriod = gracePeriod;
     }
 
-    /** Copies settings. */
+    /** Creates a copy of the given options. */
     protected Joined(Joined<K, VLeft, VRight> joined) {
         this(joined.keySerde, joined.leftValueSerde, joined.rightValueSerde, joined.name, joined.gracePeriod);
     }
@@ -85,13 +85,16 @@ public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, 
         return new Joined<>(keySerde, leftValueSerde, rightValueSerde, name, gracePeriod);
     }
 
-    /** Sets the key serde; null: the stream's, else the configured default. */
+    /** Creates join options with the given key serde; null inherits from the stream, or else from the configuration. */
     public static <K extends @Nullable Object, VLeft extends @Nullable Object, VRight extends @Nullable Object>
             Joined<K, VLeft, VRight> keySerde(@Nullable Serde<K> keySerde) {
         return new Joined<>(keySerde, null, null, null, null);
     }
 
-    /** Sets the serde of the stream's values; null: the stream's, else the configured default. */
+    /**
+     * Creates join options with the given serde for the stream's values; null inherits from the stream, or else from
+     * the configuration.
+     */
     public static <K extends @Nullable Object, VLeft extends @Nullable Object, VRight extends @Nullable Object>
             Joined<K, VLeft, VRight> valueSerde(@Nullable Serde<VLeft> leftValueSerde) {
         return new Joined<>(null, leftValueSerde, null, null, null);
@@ -103,7 +106,7 @@ public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, 
         return new Joined<>(null, null, rightValueSerde, null, null);
     }
 
-    /** Sets the name; null: generated. */
+    /** Creates options that name the join and its repartition topic; null generates a name. */
     public static <K extends @Nullable Object, VLeft extends @Nullable Object, VRight extends @Nullable Object>
             Joined<K, VLeft, VRight> as(@Nullable String name) {
         return new Joined<>(null, null, null, name, null);
@@ -130,7 +133,10 @@ public class Joined<K extends @Nullable Object, VLeft extends @Nullable Object, 
         return new Joined<>(keySerde, leftValueSerde, rightValueSerde, name, gracePeriod);
     }
 
-    /** Returns a copy with the given grace period. */
+    /**
+     * Returns a copy with the given grace period, for which stream records are buffered to wait for out-of-order
+     * updates of a versioned table; null for no buffering.
+     */
     public Joined<K, VLeft, VRight> withGracePeriod(@Nullable Duration gracePeriod) {
         return new Joined<>(keySerde, leftValueSerde, rightValueSerde, name, gracePeriod);
     }

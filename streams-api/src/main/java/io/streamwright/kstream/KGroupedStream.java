@@ -20,7 +20,7 @@ public interface KGroupedStream<K extends @Nullable Object, V extends @Nullable 
         return count(Named.unnamed());
     }
 
-    /** Counts the records of each key, under a name. */
+    /** Counts the records of each key. {@code named} sets the operator's name. */
     KTable<K, Long> count(Named named);
 
     /** Counts the records of each key. */
@@ -32,8 +32,7 @@ public interface KGroupedStream<K extends @Nullable Object, V extends @Nullable 
      * Counts the records of each key.
      *
      * @param named the operator's name
-     * @param materialized how the counts are kept
-     * @return the counts
+     * @param materialized configures the result's state store
      */
     KTable<K, Long> count(Named named, Materialized<K, Long, KeyValueStore<Bytes, byte[]>> materialized);
 
@@ -48,12 +47,11 @@ public interface KGroupedStream<K extends @Nullable Object, V extends @Nullable 
     }
 
     /**
-     * Combines the values of each key into one; the first value stays as it is.
+     * Combines the values of each key into one. A key's first value becomes its initial aggregate.
      *
-     * @param reducer combines two values
+     * @param reducer combines the current aggregate with a new value
      * @param named the operator's name
-     * @param materialized how the result is kept
-     * @return the combined values
+     * @param materialized configures the result's state store
      */
     KTable<K, V> reduce(Reducer<V> reducer, Named named, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized);
 

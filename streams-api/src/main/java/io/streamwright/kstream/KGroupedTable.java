@@ -24,8 +24,7 @@ public interface KGroupedTable<K extends @Nullable Object, V extends @Nullable O
      * Counts the rows of each group.
      *
      * @param named the operator's name
-     * @param materialized how the counts are kept
-     * @return the counts
+     * @param materialized configures the result's state store
      */
     KTable<K, Long> count(Named named, Materialized<K, Long, KeyValueStore<Bytes, byte[]>> materialized);
 
@@ -34,7 +33,7 @@ public interface KGroupedTable<K extends @Nullable Object, V extends @Nullable O
         return count(Named.unnamed());
     }
 
-    /** Counts the rows of each group, under a name. */
+    /** Counts the rows of each group. {@code named} sets the operator's name. */
     default KTable<K, Long> count(Named named) {
         return count(named, Materialized.with(null, null));
     }
@@ -46,13 +45,12 @@ public interface KGroupedTable<K extends @Nullable Object, V extends @Nullable O
     }
 
     /**
-     * Combines the values of each group into one; the first value stays as it is.
+     * Combines the values of each group into one. A group's first value becomes its initial aggregate.
      *
-     * @param adder adds a row's value
-     * @param subtractor takes a row's old value out
+     * @param adder adds a row's new value to the aggregate
+     * @param subtractor subtracts a row's old value from the aggregate
      * @param named the operator's name
-     * @param materialized how the result is kept
-     * @return the combined values
+     * @param materialized configures the result's state store
      */
     KTable<K, V> reduce(
             Reducer<V> adder,
@@ -97,7 +95,7 @@ public interface KGroupedTable<K extends @Nullable Object, V extends @Nullable O
         return aggregate(initializer, adder, subtractor, Named.unnamed());
     }
 
-    /** Aggregates the rows of each group, under a name. */
+    /** Aggregates the rows of each group. {@code named} sets the operator's name. */
     default <VR extends @Nullable Object> KTable<K, VR> aggregate(
             Initializer<VR> initializer,
             Aggregator<? super K, ? super V, VR> adder,

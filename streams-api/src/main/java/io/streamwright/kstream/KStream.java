@@ -157,7 +157,9 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         foreach(action, Named.unnamed());
     }
 
-    /** Performs an action for each record, as a terminal operation. An abort does not undo the action. */
+    /**
+     * Performs an action for each record, as a terminal operation. The action is not undone if the transaction aborts.
+     */
     void foreach(ForeachAction<? super K, ? super V> action, Named named);
 
     /** Performs an action for each record and forwards the record unchanged. */
@@ -166,8 +168,8 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * Performs an action for each record and forwards the record unchanged. An abort does not undo the action. The
-     * result inherits this stream's serdes.
+     * Performs an action for each record and forwards the record unchanged. The action is not undone if the transaction
+     * aborts. The result inherits this stream's serdes.
      */
     KStream<K, V> peek(ForeachAction<? super K, ? super V> action, Named named);
 
@@ -226,7 +228,9 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * Deduplicates like {@link #distinct(Duration, Named, Materialized)}, but by an id extracted from each record.
+     * Deduplicates by an id extracted from each record: a record is dropped if its timestamp is within {@code window}
+     * of a forwarded record with the same id. {@link #distinct(Duration, Named, Materialized)} describes retention and
+     * late records.
      *
      * <p>The stream stays partitioned by key, so ids are compared across all keys of one partition. To deduplicate
      * globally, make the id the key with {@link #selectKey}. To deduplicate per key, include the key in the id.
@@ -287,20 +291,20 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
      * Writes the stream to a topic.
      *
      * @param topic an existing topic
-     * @param produced how it is written
+     * @param produced the serdes, partitioner and name of the sink
      */
     void to(String topic, Produced<K, V> produced);
 
-    /** Writes each record to the topic that is chosen for it, with the serdes of this stream. */
+    /** Writes each record to the topic that {@code topicExtractor} returns for it, with the serdes of this stream. */
     default void to(TopicNameExtractor<K, V> topicExtractor) {
         to(topicExtractor, Produced.with(null, null));
     }
 
     /**
-     * Writes each record to the topic that is chosen for it.
+     * Writes each record to a dynamically chosen topic.
      *
-     * @param topicExtractor chooses among existing topics
-     * @param produced how they are written
+     * @param topicExtractor returns a record's topic, which must exist
+     * @param produced the serdes, partitioner and name of the sink
      */
     void to(TopicNameExtractor<K, V> topicExtractor, Produced<K, V> produced);
 
@@ -362,8 +366,9 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
      *
      * @param processorSupplier returns a new processor at each call
      * @param named the operator's name
-     * @param stateStoreNames the stores that the processor uses, besides those that its supplier brings
-     * @return what the processor forwards
+     * @param stateStoreNames the stores that the processor uses, in addition to those from the supplier's {@code
+     *     stores()}
+     * @return the records that the processor forwards
      * @throws IllegalArgumentException if the supplier returns the same processor twice
      */
     <KOut extends @Nullable Object, VOut extends @Nullable Object> KStream<KOut, VOut> process(
@@ -371,7 +376,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             Named named,
             String... stateStoreNames);
 
-    /** Sends each record through a processor that keeps its key. */
+    /** Sends each record through a processor that cannot change the record's key. */
     default <VOut extends @Nullable Object> KStream<K, VOut> processValues(
             FixedKeyProcessorSupplier<? super K, ? super V, ? extends VOut> processorSupplier,
             String... stateStoreNames) {
@@ -379,12 +384,13 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * Sends each record through a processor that keeps its key.
+     * Sends each record through a processor that cannot change the record's key.
      *
      * @param processorSupplier returns a new processor at each call
      * @param named the operator's name
-     * @param stateStoreNames the stores that the processor uses, besides those that its supplier brings
-     * @return what the processor forwards, with the key serde of this stream
+     * @param stateStoreNames the stores that the processor uses, in addition to those from the supplier's {@code
+     *     stores()}
+     * @return the records that the processor forwards, with the key serde of this stream
      * @throws IllegalArgumentException if the supplier returns the same processor twice
      */
     <VOut extends @Nullable Object> KStream<K, VOut> processValues(
@@ -392,19 +398,22 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             Named named,
             String... stateStoreNames);
 
-    /** Joins each record with the row that the table has for its key. */
+    /** Inner-joins each record with the table's row for its key. */
     default <VTable extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(
             KTable<K, VTable> table, ValueJoiner<? super V, ? super VTable, ? extends VOut> joiner) {
         return join(table, joiner, Joined.with(null, null, null));
     }
 
-    /** Joins each record with the row that the table has for its key, with a joiner that looks at the key. */
+    /** Inner-joins each record with the table's row for its key, passing the key to the joiner. */
     default <VTable extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(
             KTable<K, VTable> table, ValueJoinerWithKey<? super K, ? super V, ? super VTable, ? extends VOut> joiner) {
         return join(table, joiner, Joined.with(null, null, null));
     }
 
-    /** Joins each record with the row that the table has for its key, with serdes and name. */
+    /**
+     * Inner-joins each record with the table's row for its key. {@code joined} sets the join's serdes, name and grace
+     * period.
+     */
     default <VTable extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> join(
             KTable<K, VTable> table,
             ValueJoiner<? super V, ? super VTable, ? extends VOut> joiner,
@@ -428,20 +437,26 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             ValueJoinerWithKey<? super K, ? super V, ? super VTable, ? extends VOut> joiner,
             Joined<K, V, VTable> joined);
 
-    /** Joins each record with the row that the table has for its key, or with null. */
+    /** Left-joins each record with the table's row for its key. The joiner receives null if there is no row. */
     default <VTable extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(
             KTable<K, VTable> table, ValueJoiner<? super V, ? super @Nullable VTable, ? extends VOut> joiner) {
         return leftJoin(table, joiner, Joined.with(null, null, null));
     }
 
-    /** Joins each record with the row that the table has for its key, or with null, with a joiner that looks at the key. */
+    /**
+     * Left-joins each record with the table's row for its key. The joiner receives the key, and a null table value if
+     * there is no row.
+     */
     default <VTable extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(
             KTable<K, VTable> table,
             ValueJoinerWithKey<? super K, ? super V, ? super @Nullable VTable, ? extends VOut> joiner) {
         return leftJoin(table, joiner, Joined.with(null, null, null));
     }
 
-    /** Joins each record with the row that the table has for its key, or with null, with serdes and name. */
+    /**
+     * Left-joins each record with the table's row for its key. The joiner receives null if there is no row. {@code
+     * joined} sets the join's serdes, name and grace period.
+     */
     default <VTable extends @Nullable Object, VOut extends @Nullable Object> KStream<K, VOut> leftJoin(
             KTable<K, VTable> table,
             ValueJoiner<? super V, ? super @Nullable VTable, ? extends VOut> joiner,
@@ -596,8 +611,10 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     /**
      * Performs a windowed outer join with another stream.
      *
-     * <p>The rules for left records in {@link #leftJoin(KStream, ValueJoinerWithKey, JoinWindows, StreamJoined)} apply
-     * to both streams.
+     * <p>A record of either stream produces matches or one unmatched result, never both. The unmatched result is
+     * emitted when stream time passes the end of the record's window plus the grace period, or immediately if its key
+     * is null. Records with a null value are dropped. {@link #leftJoin(KStream, ValueJoinerWithKey, JoinWindows,
+     * StreamJoined)} describes stream time and late records.
      *
      * @param otherStream a co-partitioned stream of the same builder; may be this stream
      * @param windows the maximum timestamp difference and the grace period

@@ -27,7 +27,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     /** Keeps the rows that satisfy the predicate. */
     KTable<K, V> filter(Predicate<? super K, ? super V> predicate);
 
-    /** Keeps the rows that satisfy the predicate, under a name. */
+    /** Keeps the rows that satisfy the predicate. {@code named} sets the operator's name. */
     KTable<K, V> filter(Predicate<? super K, ? super V> predicate, Named named);
 
     /** Keeps the rows that satisfy the predicate. The result is materialized if its store is named. */
@@ -50,7 +50,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     /** Drops the rows that satisfy the predicate. */
     KTable<K, V> filterNot(Predicate<? super K, ? super V> predicate);
 
-    /** Drops the rows that satisfy the predicate, under a name. */
+    /** Drops the rows that satisfy the predicate. {@code named} sets the operator's name. */
     KTable<K, V> filterNot(Predicate<? super K, ? super V> predicate, Named named);
 
     /** Drops the rows that satisfy the predicate. The result is materialized if its store is named. */
@@ -74,7 +74,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         return mapValues(mapper, Named.unnamed());
     }
 
-    /** Gives each row a new value, under a name. */
+    /** Maps each row to a new value. {@code named} sets the operator's name. */
     default <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapper<? super V, ? extends VR> mapper, Named named) {
         requireNonNull(mapper, "mapper cannot be null");
@@ -88,7 +88,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         return mapValues(mapper, Named.unnamed());
     }
 
-    /** Gives each row a new value, under a name. */
+    /** Maps each row to a new value. {@code named} sets the operator's name. */
     <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends VR> mapper, Named named);
 
@@ -207,27 +207,28 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     /**
-     * Groups the rows by a new key, through a repartition topic. A row that changes leaves its old group and joins the new one.
+     * Groups the rows by a new key, through a repartition topic. An updated row is removed from its old group and added
+     * to the new one.
      *
-     * @param selector makes the key of the group and the value to aggregate; a row is in no group where one of them is null
+     * @param selector returns the grouping key and the value to aggregate; if either is null, the row belongs to no
+     *     group
      * @param grouped the serdes, and the repartition topic's name
-     * @return the groups
      */
     <KR extends @Nullable Object, VR extends @Nullable Object> KGroupedTable<KR, VR> groupBy(
             KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KR, ? extends VR>> selector,
             Grouped<KR, VR> grouped);
 
-    /** Joins the rows of both tables that have the same key. */
+    /** Inner-joins two tables by key. */
     default <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> join(
             KTable<K, VO> other, ValueJoiner<? super V, ? super VO, ? extends VR> joiner) {
         return join(other, joiner, Named.unnamed());
     }
 
-    /** Joins the rows of both tables that have the same key, under a name. */
+    /** Inner-joins two tables by key. {@code named} prefixes the names of the join's processor nodes. */
     <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> join(
             KTable<K, VO> other, ValueJoiner<? super V, ? super VO, ? extends VR> joiner, Named named);
 
-    /** Joins the rows of both tables that have the same key, and keeps the results in a store. */
+    /** Inner-joins two tables by key, and materializes the result in a state store. */
     default <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> join(
             KTable<K, VO> other,
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner,
@@ -251,17 +252,23 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized);
 
-    /** Joins all rows of this table with those of the other that have the same key. */
+    /** Left-joins two tables by key. The joiner receives null for a missing right row. */
     default <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> leftJoin(
             KTable<K, VO> other, ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner) {
         return leftJoin(other, joiner, Named.unnamed());
     }
 
-    /** Joins all rows of this table with those of the other that have the same key, under a name. */
+    /**
+     * Left-joins two tables by key. The joiner receives null for a missing right row. {@code named} prefixes the names
+     * of the join's processor nodes.
+     */
     <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> leftJoin(
             KTable<K, VO> other, ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner, Named named);
 
-    /** Joins all rows of this table with those of the other that have the same key, and keeps the results in a store. */
+    /**
+     * Left-joins two tables by key, and materializes the result in a state store. The joiner receives null for a
+     * missing right row.
+     */
     default <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> leftJoin(
             KTable<K, VO> other,
             ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner,
@@ -281,19 +288,25 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized);
 
-    /** Joins all rows of both tables by key. */
+    /** Outer-joins two tables by key. The joiner receives null for a row that is missing on either side. */
     default <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> outerJoin(
             KTable<K, VO> other, ValueJoiner<? super @Nullable V, ? super @Nullable VO, ? extends VR> joiner) {
         return outerJoin(other, joiner, Named.unnamed());
     }
 
-    /** Joins all rows of both tables by key, under a name. */
+    /**
+     * Outer-joins two tables by key. The joiner receives null for a row that is missing on either side. {@code named}
+     * prefixes the names of the join's processor nodes.
+     */
     <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> outerJoin(
             KTable<K, VO> other,
             ValueJoiner<? super @Nullable V, ? super @Nullable VO, ? extends VR> joiner,
             Named named);
 
-    /** Joins all rows of both tables by key, and keeps the results in a store. */
+    /**
+     * Outer-joins two tables by key, and materializes the result in a state store. The joiner receives null for a row
+     * that is missing on either side.
+     */
     default <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> outerJoin(
             KTable<K, VO> other,
             ValueJoiner<? super @Nullable V, ? super @Nullable VO, ? extends VR> joiner,

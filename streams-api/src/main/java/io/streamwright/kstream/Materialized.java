@@ -71,7 +71,7 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
         this.storeName = storeName;
     }
 
-    /** Copies settings. */
+    /** Creates a copy of the given options. */
     protected Materialized(Materialized<K, V, S> materialized) {
         this.storeSupplier = materialized.storeSupplier;
         this.storeName = materialized.storeName;
@@ -85,7 +85,7 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
         this.dslStoreSuppliers = materialized.dslStoreSuppliers;
     }
 
-    /** Sets the kind of store. */
+    /** Creates options with the given store type, such as RocksDB or in-memory. */
     public static <K extends @Nullable Object, V extends @Nullable Object, S extends StateStore>
             Materialized<K, V, S> as(DslStoreSuppliers storeSuppliers) {
         requireNonNull(storeSuppliers, "store type cannot be null");
@@ -148,7 +148,7 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
         return this;
     }
 
-    /** Writes no changelog: the table cannot be restored elsewhere. Returns this. */
+    /** Disables the changelog, so the table cannot be restored on another instance. Returns this. */
     public Materialized<K, V, S> withLoggingDisabled() {
         this.loggingEnabled = false;
         this.topicConfig = new HashMap<>();
@@ -227,14 +227,17 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
 
     /** The built-in store types, equivalent to those in {@link BuiltInDslStoreSuppliers}. */
     public enum StoreType implements DslStoreSuppliers {
-        /** On disk. */
+        /** Persistent stores, kept on disk in RocksDB. */
         ROCKS_DB {
             @Override
             DslStoreSuppliers suppliers() {
                 return BuiltInDslStoreSuppliers.ROCKS_DB;
             }
         },
-        /** In memory; restored from the changelog when a task starts. Keeps no headers, whatever the format. */
+        /**
+         * In-memory stores, restored from the changelog when a task starts. They keep no record headers, even if the
+         * requested store format includes them.
+         */
         IN_MEMORY {
             @Override
             DslStoreSuppliers suppliers() {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 public interface Merger<K extends @Nullable Object, V extends @Nullable Object> {
 
     /**
-     * Returns the aggregate of both.
+     * Returns the aggregate of the merged session.
      *
      * @param aggKey the key of the sessions
-     * @param aggOne the aggregate so far: what the initializer returned, or that of the earlier sessions
+     * @param aggOne the aggregate so far: the initializer's value, or the aggregate of the earlier sessions
      * @param aggTwo the aggregate of the later session
      */
     V apply(K aggKey, V aggOne, V aggTwo);

@@ -37,7 +37,7 @@ public class Named implements NamedOperation<Named> {
         this.name = name;
     }
 
-    /** Returns the instance that requests a generated name. */
+    /** Returns the shared instance without a name, for operators whose name is to be generated. */
     static Named unnamed() {
         return UNNAMED;
     }

@@ -10,7 +10,7 @@ interface NamedOperation<T extends NamedOperation<T>> {
     /**
      * Names the operator.
      *
-     * @param name the name of its node, or the start of its nodes' names
+     * @param name the name of its processor node, or the name prefix if it has several nodes
      */
     T withName(String name);
 }

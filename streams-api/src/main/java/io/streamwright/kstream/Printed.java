@@ -35,7 +35,7 @@ public class Printed<K extends @Nullable Object, V extends @Nullable Object> imp
         this.outputStream = outputStream;
     }
 
-    /** Copies settings. */
+    /** Creates a copy of the given options. */
     protected Printed(Printed<K, V> printed) {
         this.outputStream = printed.outputStream;
         this.label = printed.label;

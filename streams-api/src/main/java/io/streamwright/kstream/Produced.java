@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 public class Produced<K extends @Nullable Object, V extends @Nullable Object>
         implements NamedOperation<Produced<K, V>> {
 
-    /** Writes keys; null: the stream's. */
+    /** The key serde; null inherits the stream's key serde. */
     protected @Nullable Serde<K> keySerde;
 
-    /** Writes values; null: the stream's. */
+    /** The value serde; null inherits the stream's value serde. */
     protected @Nullable Serde<V> valueSerde;
 
-    /** Chooses partitions; null: by the hash of the serialized key. */
+    /** The partitioner of the output records; null partitions by the hash of the serialized key. */
     protected @Nullable StreamPartitioner<? super K, ? super V> partitioner;
 
     /** The name of the sink; null to have one generated. */
@@ -42,23 +42,20 @@ public class Produced<K extends @Nullable Object, V extends @Nullable Object>
         this.processorName = processorName;
     }
 
-    /** Copies settings. */
+    /** Creates a copy of the given options. */
     protected Produced(Produced<K, V> produced) {
         this(produced.keySerde, produced.valueSerde, produced.partitioner, produced.processorName);
     }
 
-    /** Sets the serdes; null: the stream's. */
+    /** Creates sink options with the given serdes. A null serde is inherited from the stream. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Produced<K, V> with(
             @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
         return new Produced<>(keySerde, valueSerde, null, null);
     }
 
     /**
-     * Sets all but the name.
-     *
-     * @param keySerde null: the stream's
-     * @param valueSerde null: the stream's
-     * @param partitioner null: by the hash of the serialized key
+     * Creates sink options with the given serdes and partitioner. A null serde is inherited from the stream, and a null
+     * partitioner partitions by the hash of the serialized key.
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> Produced<K, V> with(
             @Nullable Serde<K> keySerde,
@@ -73,13 +70,13 @@ public class Produced<K extends @Nullable Object, V extends @Nullable Object>
         return new Produced<>(null, null, null, processorName);
     }
 
-    /** Sets the key serde; null: the stream's. */
+    /** Creates sink options with the given key serde; null inherits it from the stream. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Produced<K, V> keySerde(
             @Nullable Serde<K> keySerde) {
         return new Produced<>(keySerde, null, null, null);
     }
 
-    /** Sets the value serde; null: the stream's. */
+    /** Creates sink options with the given value serde; null inherits it from the stream. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Produced<K, V> valueSerde(
             @Nullable Serde<V> valueSerde) {
         return new Produced<>(null, valueSerde, null, null);
@@ -97,13 +94,13 @@ public class Produced<K extends @Nullable Object, V extends @Nullable Object>
         return this;
     }
 
-    /** Sets the value serde; null: the stream's. Returns this. */
+    /** Sets the value serde; null inherits it from the stream. Returns this. */
     public Produced<K, V> withValueSerde(@Nullable Serde<V> valueSerde) {
         this.valueSerde = valueSerde;
         return this;
     }
 
-    /** Sets the key serde; null: the stream's. Returns this. */
+    /** Sets the key serde; null inherits it from the stream. Returns this. */
     public Produced<K, V> withKeySerde(@Nullable Serde<K> keySerde) {
         this.keySerde = keySerde;
         return this;

@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
 public class Repartitioned<K extends @Nullable Object, V extends @Nullable Object>
         implements NamedOperation<Repartitioned<K, V>> {
 
-    /** Start of the topic's name; null to have one generated. */
+    /** The prefix of the repartition topic's name; null to have one generated. */
     protected final @Nullable String name;
 
-    /** Serde of the keys; null: the stream's. */
+    /** The repartition topic's key serde; null inherits it from the stream. */
     protected final @Nullable Serde<K> keySerde;
 
-    /** Serde of the values; null: the stream's. */
+    /** The repartition topic's value serde; null inherits it from the stream. */
     protected final @Nullable Serde<V> valueSerde;
 
     /** The topic's partition count; null derives it from the upstream topics. */
     protected final @Nullable Integer numberOfPartitions;
 
-    /** Chooses partitions; null: by the hash of the serialized key. */
+    /** The repartition topic's partitioner; null partitions by the hash of the serialized key. */
     protected final @Nullable StreamPartitioner<K, V> partitioner;
 
     private Repartitioned(
@@ -41,7 +41,7 @@ public class Repartitioned<K extends @Nullable Object, V extends @Nullable Objec
         this.partitioner = partitioner;
     }
 
-    /** Copies settings. */
+    /** Creates a copy of the given options. */
     protected Repartitioned(Repartitioned<K, V> repartitioned) {
         this(
                 repartitioned.name,
@@ -52,16 +52,16 @@ public class Repartitioned<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     /**
-     * Sets the name.
+     * Creates repartition options with the given name.
      *
-     * @param name start of the topic's name and of the names of its nodes; null: generated
+     * @param name the name prefix of the repartition topic and its processor nodes; null to generate one
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> Repartitioned<K, V> as(
             @Nullable String name) {
         return new Repartitioned<>(name, null, null, null, null);
     }
 
-    /** Sets the serdes; null: the stream's. */
+    /** Creates repartition options with the given serdes. A null serde is inherited from the stream. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Repartitioned<K, V> with(
             @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
         return new Repartitioned<>(null, keySerde, valueSerde, null, null);

@@ -4,11 +4,9 @@ package io.streamwright.kstream;
 public final class SessionWindow extends Window {
 
     /**
-     * Makes a window.
+     * Creates a session window with inclusive bounds, in milliseconds since the epoch.
      *
-     * @param startMs in ms since the epoch
-     * @param endMs in ms since the epoch
-     * @throws IllegalArgumentException if the start is negative, or the end lies before it
+     * @throws IllegalArgumentException if the start is negative, or the end is before it
      */
     public SessionWindow(long startMs, long endMs) throws IllegalArgumentException {
         super(startMs, endMs);

@@ -5,8 +5,9 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cogrouped streams that are aggregated per key and session (KIP-150). Each stream has its own aggregator; sessions and
- * stream time are shared. Records are dropped as described in {@link SessionWindowedKStream}.
+ * Cogrouped streams that are aggregated per key and session window (KIP-150). Each stream has its own aggregator;
+ * sessions and stream time are shared. A record is dropped if its key is null, or if stream time has passed its
+ * session's end plus the inactivity gap and grace period.
  *
  * <p>Use only on the thread that builds the topology.
  *
@@ -20,7 +21,7 @@ public interface SessionWindowedCogroupedKStream<K extends @Nullable Object, V e
         return aggregate(initializer, sessionMerger, Named.unnamed());
     }
 
-    /** Aggregates the records of each key and session, under a name. */
+    /** Aggregates the records of each key and session. {@code named} prefixes the processor names. */
     default KTable<Windowed<K>, V> aggregate(
             Initializer<V> initializer, Merger<? super K, V> sessionMerger, Named named) {
         return aggregate(initializer, sessionMerger, named, Materialized.with(null, null));

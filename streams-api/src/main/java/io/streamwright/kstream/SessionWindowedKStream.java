@@ -24,7 +24,7 @@ public interface SessionWindowedKStream<K extends @Nullable Object, V extends @N
         return count(Named.unnamed());
     }
 
-    /** Counts the records of each key and session, under a name. */
+    /** Counts the records of each key and session. {@code named} sets the operator's name. */
     KTable<Windowed<K>, Long> count(Named named);
 
     /** Counts the records of each key and session. */
@@ -36,8 +36,7 @@ public interface SessionWindowedKStream<K extends @Nullable Object, V extends @N
      * Counts the records of each key and session.
      *
      * @param named the operator's name
-     * @param materialized how the counts are kept
-     * @return the counts
+     * @param materialized configures the result's state store
      */
     KTable<Windowed<K>, Long> count(Named named, Materialized<K, Long, SessionStore<Bytes, byte[]>> materialized);
 
@@ -46,7 +45,7 @@ public interface SessionWindowedKStream<K extends @Nullable Object, V extends @N
         return reduce(reducer, Named.unnamed());
     }
 
-    /** Combines the values of each key and session into one, under a name. */
+    /** Combines the values of each key and session into one. {@code named} sets the operator's name. */
     default KTable<Windowed<K>, V> reduce(Reducer<V> reducer, Named named) {
         return reduce(reducer, named, Materialized.with(null, null));
     }
@@ -58,12 +57,11 @@ public interface SessionWindowedKStream<K extends @Nullable Object, V extends @N
     }
 
     /**
-     * Combines the values of each key and session into one; the first value stays as it is.
+     * Combines the values of each key and session into one. A session's first value becomes its initial aggregate.
      *
-     * @param reducer combines two values, or what two sessions have combined
+     * @param reducer combines the current aggregate with a new value, or the aggregates of two merging sessions
      * @param named the operator's name
-     * @param materialized how the result is kept
-     * @return the combined values
+     * @param materialized configures the result's state store
      */
     KTable<Windowed<K>, V> reduce(
             Reducer<V> reducer, Named named, Materialized<K, V, SessionStore<Bytes, byte[]>> materialized);
@@ -76,7 +74,7 @@ public interface SessionWindowedKStream<K extends @Nullable Object, V extends @N
         return aggregate(initializer, aggregator, sessionMerger, Named.unnamed());
     }
 
-    /** Aggregates the records of each key and session, under a name. */
+    /** Aggregates the records of each key and session. {@code named} sets the operator's name. */
     default <VOut extends @Nullable Object> KTable<Windowed<K>, VOut> aggregate(
             Initializer<VOut> initializer,
             Aggregator<? super K, ? super V, VOut> aggregator,

@@ -37,10 +37,10 @@ public final class SlidingWindows {
     }
 
     /**
-     * Returns windows that take records until stream time has passed their end by a grace period.
+     * Returns sliding windows that accept records until stream time passes their end plus the grace period.
      *
-     * @param timeDifference how far two records of a window may be apart
-     * @param afterWindowEnd how long a window waits for late records
+     * @param timeDifference the maximum time between two records of a window
+     * @param afterWindowEnd the grace period
      * @throws IllegalArgumentException if the difference is not positive or the grace period negative
      */
     public static SlidingWindows ofTimeDifferenceAndGrace(Duration timeDifference, Duration afterWindowEnd)
@@ -48,7 +48,7 @@ public final class SlidingWindows {
         return new SlidingWindows(Periods.ms(timeDifference, "timeDifference"), Periods.graceMs(afterWindowEnd));
     }
 
-    /** Returns how far two records of a window may be apart, which is how long windows are, in ms. */
+    /** Returns the window size, which is the maximum time between two records of a window, in milliseconds. */
     public long timeDifferenceMs() {
         return timeDifferenceMs;
     }

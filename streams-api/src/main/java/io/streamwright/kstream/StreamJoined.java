@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object>
         implements NamedOperation<StreamJoined<K, V1, V2>> {
 
-    /** Serde of the keys; null: those of the streams, else the configured default. */
+    /** The key serde; null inherits from the joined streams, or else from the configuration. */
     protected final @Nullable Serde<K> keySerde;
 
-    /** Serde of this stream's values; null: the stream's, else the configured default. */
+    /** The left stream's value serde; null inherits from that stream, or else from the configuration. */
     protected final @Nullable Serde<V1> valueSerde;
 
-    /** Serde of the other stream's values; null: the stream's, else the configured default. */
+    /** The right stream's value serde; null inherits from that stream, or else from the configuration. */
     protected final @Nullable Serde<V2> otherValueSerde;
 
     /** The supplier of the left store; null to use {@link #dslStoreSuppliers}. */
@@ -33,7 +33,9 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
     /** The supplier of the right store; null to use {@link #dslStoreSuppliers}. */
     protected final @Nullable WindowBytesStoreSupplier otherStoreSupplier;
 
-    /** The join's name, with which the names of nodes and repartition topics start; null: generated. */
+    /**
+     * The join's name, which prefixes the names of its processor nodes and repartition topics; null to generate one.
+     */
     protected final @Nullable String name;
 
     /** The name prefix of the stores and changelog topics; null to generate one. */
@@ -45,10 +47,10 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
     /** Settings of the changelog topics. */
     protected final Map<String, String> topicConfig;
 
-    /** Which kind of store is made; null: on disk. */
+    /** The type of the join's stores, such as RocksDB or in-memory; null selects the default, which is on disk. */
     protected @Nullable DslStoreSuppliers dslStoreSuppliers;
 
-    /** Copies settings. */
+    /** Creates a copy of the given options. */
     protected StreamJoined(StreamJoined<K, V1, V2> streamJoined) {
         this(
                 streamJoined.keySerde,
@@ -95,7 +97,7 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
                 .withOtherStoreSupplier(otherStoreSupplier);
     }
 
-    /** Sets the kind of the stores (KIP-954). */
+    /** Creates join options with the given store type, such as RocksDB or in-memory (KIP-954). */
     public static <K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object>
             StreamJoined<K, V1, V2> with(DslStoreSuppliers storeSuppliers) {
         return StreamJoined.<K, V1, V2>open().withDslStoreSuppliers(storeSuppliers);
@@ -154,8 +156,9 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
     }
 
     /**
-     * Returns a copy with the given supplier of the left store; see {@link #with(WindowBytesStoreSupplier,
-     * WindowBytesStoreSupplier)}.
+     * Returns a copy with the given supplier of the left stream's store. The store must retain duplicates and be named
+     * differently from the right one. Its window size must equal the join window size, and its retention that size plus
+     * the grace period.
      */
     public StreamJoined<K, V1, V2> withThisStoreSupplier(WindowBytesStoreSupplier thisStoreSupplier) {
         requireNonNull(thisStoreSupplier, "supplier of this stream's store cannot be null");
@@ -164,8 +167,9 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
     }
 
     /**
-     * Returns a copy with the given supplier of the right store; see {@link #with(WindowBytesStoreSupplier,
-     * WindowBytesStoreSupplier)}.
+     * Returns a copy with the given supplier of the right stream's store. The store must retain duplicates and be named
+     * differently from the left one. Its window size must equal the join window size, and its retention that size plus
+     * the grace period.
      */
     public StreamJoined<K, V1, V2> withOtherStoreSupplier(WindowBytesStoreSupplier otherStoreSupplier) {
         requireNonNull(otherStoreSupplier, "supplier of the other stream's store cannot be null");
@@ -179,7 +183,10 @@ public class StreamJoined<K extends @Nullable Object, V1 extends @Nullable Objec
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers(), name, storeName, changelogs);
     }
 
-    /** Returns a copy with changelogs disabled. Buffered records are lost if the task's state directory is. */
+    /**
+     * Returns a copy with changelogs disabled. The records in the join's stores then cannot be restored if the task's
+     * state directory is lost.
+     */
     public StreamJoined<K, V1, V2> withLoggingDisabled() {
         Changelogs changelogs = new Changelogs(false, Map.of());
         return new StreamJoined<>(keySerde, valueSerde, otherValueSerde, suppliers(), name, storeName, changelogs);

@@ -16,13 +16,16 @@ import org.jspecify.annotations.Nullable;
 public class TableJoined<K extends @Nullable Object, KO extends @Nullable Object>
         implements NamedOperation<TableJoined<K, KO>> {
 
-    /** The left table's partitioner; null sends responses to the partition that the update came from. */
+    /**
+     * The partitioner of the left table's topic, which routes the foreign-key join's subscription responses; null sends
+     * each to the partition that the left update came from.
+     */
     protected final @Nullable StreamPartitioner<K, Void> partitioner;
 
-    /** How the right table's topic is partitioned; null: by the hash of the serialized key. */
+    /** The partitioner of the right table's topic; null partitions by the hash of the serialized key. */
     protected final @Nullable StreamPartitioner<KO, Void> otherPartitioner;
 
-    /** The join's name; null: generated. */
+    /** The join's name; null to have one generated. */
     protected final @Nullable String name;
 
     private TableJoined(
@@ -34,15 +37,16 @@ public class TableJoined<K extends @Nullable Object, KO extends @Nullable Object
         this.name = name;
     }
 
-    /** Copies settings. */
+    /** Creates a copy of the given options. */
     protected TableJoined(TableJoined<K, KO> tableJoined) {
         this(tableJoined.partitioner, tableJoined.otherPartitioner, tableJoined.name);
     }
 
     /**
-     * Sets the partitioners.
+     * Creates foreign-key join options with the partitioners that the two tables' topics were written with.
      *
-     * @param partitioner for the left table; null sends responses to the partition that the update came from
+     * @param partitioner for the left table; null sends each subscription response to the partition that the left
+     *     update came from
      * @param otherPartitioner for the right table; null partitions by the hash of the serialized key
      */
     public static <K extends @Nullable Object, KO extends @Nullable Object> TableJoined<K, KO> with(
@@ -50,14 +54,18 @@ public class TableJoined<K extends @Nullable Object, KO extends @Nullable Object
         return new TableJoined<>(partitioner, otherPartitioner, null);
     }
 
-    /** Sets the name; null: generated. */
+    /**
+     * Creates foreign-key join options with the given name, which prefixes the join's topics, subscription store and
+     * nodes; null to generate one.
+     */
     public static <K extends @Nullable Object, KO extends @Nullable Object> TableJoined<K, KO> as(
             @Nullable String name) {
         return new TableJoined<>(null, null, name);
     }
 
     /**
-     * Returns a copy with the given left partitioner; null sends responses to the partition that the update came from.
+     * Returns a copy with the given partitioner of the left table, which routes the foreign-key join's subscription
+     * responses; null sends each to the partition that the left update came from.
      */
     public TableJoined<K, KO> withPartitioner(@Nullable StreamPartitioner<K, Void> partitioner) {
         return new TableJoined<>(partitioner, otherPartitioner, name);

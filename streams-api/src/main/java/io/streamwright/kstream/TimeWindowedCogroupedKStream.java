@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Cogrouped streams that are aggregated per key and time window (KIP-150). Each stream has its own aggregator;
- * aggregates and stream time are shared. Records are dropped as described in {@link TimeWindowedKStream}.
+ * aggregates and stream time are shared. Records with a null key are dropped, and a window accepts no records once
+ * stream time has passed its end plus the grace period.
  *
  * <p>Use only on the thread that builds the topology.
  *
@@ -20,7 +21,7 @@ public interface TimeWindowedCogroupedKStream<K extends @Nullable Object, V exte
         return aggregate(initializer, Named.unnamed());
     }
 
-    /** Aggregates the records of each key and window, under a name. */
+    /** Aggregates the records of each key and window. {@code named} prefixes the processor names. */
     default KTable<Windowed<K>, V> aggregate(Initializer<V> initializer, Named named) {
         return aggregate(initializer, named, Materialized.with(null, null));
     }

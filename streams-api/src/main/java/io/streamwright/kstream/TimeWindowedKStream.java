@@ -5,9 +5,9 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream grouped by key and time window for aggregation. A record updates every window that contains its timestamp,
- * except those whose end plus grace period stream time has passed. Records with a null key are dropped. An aggregate
- * has the highest timestamp of its records.
+ * A stream grouped by key and time window for aggregation. A record updates every open window that contains its
+ * timestamp; a window closes when stream time passes its end plus the grace period. Records with a null key are
+ * dropped. An aggregate has the highest timestamp of its records.
  *
  * <p>Use only on the thread that builds the topology.
  *
@@ -21,7 +21,7 @@ public interface TimeWindowedKStream<K extends @Nullable Object, V extends @Null
         return count(Named.unnamed());
     }
 
-    /** Counts the records of each key and window, under a name. */
+    /** Counts the records of each key and window. {@code named} sets the operator's name. */
     KTable<Windowed<K>, Long> count(Named named);
 
     /** Counts the records of each key and window. */
@@ -33,8 +33,7 @@ public interface TimeWindowedKStream<K extends @Nullable Object, V extends @Null
      * Counts the records of each key and window.
      *
      * @param named the operator's name
-     * @param materialized how the counts are kept
-     * @return the counts
+     * @param materialized configures the result's state store
      */
     KTable<Windowed<K>, Long> count(Named named, Materialized<K, Long, WindowStore<Bytes, byte[]>> materialized);
 
@@ -43,7 +42,7 @@ public interface TimeWindowedKStream<K extends @Nullable Object, V extends @Null
         return reduce(reducer, Named.unnamed());
     }
 
-    /** Combines the values of each key and window into one, under a name. */
+    /** Combines the values of each key and window into one. {@code named} sets the operator's name. */
     default KTable<Windowed<K>, V> reduce(Reducer<V> reducer, Named named) {
         return reduce(reducer, named, Materialized.with(null, null));
     }
@@ -55,12 +54,11 @@ public interface TimeWindowedKStream<K extends @Nullable Object, V extends @Null
     }
 
     /**
-     * Combines the values of each key and window into one; the first value stays as it is.
+     * Combines the values of each key and window into one. A window's first value becomes its initial aggregate.
      *
-     * @param reducer combines two values
+     * @param reducer combines the current aggregate with a new value
      * @param named the operator's name
-     * @param materialized how the result is kept
-     * @return the combined values
+     * @param materialized configures the result's state store
      */
     KTable<Windowed<K>, V> reduce(
             Reducer<V> reducer, Named named, Materialized<K, V, WindowStore<Bytes, byte[]>> materialized);
@@ -71,7 +69,7 @@ public interface TimeWindowedKStream<K extends @Nullable Object, V extends @Null
         return aggregate(initializer, aggregator, Named.unnamed());
     }
 
-    /** Aggregates the records of each key and window, under a name. */
+    /** Aggregates the records of each key and window. {@code named} sets the operator's name. */
     default <VOut extends @Nullable Object> KTable<Windowed<K>, VOut> aggregate(
             Initializer<VOut> initializer, Aggregator<? super K, ? super V, VOut> aggregator, Named named) {
         return aggregate(initializer, aggregator, named, Materialized.with(null, null));

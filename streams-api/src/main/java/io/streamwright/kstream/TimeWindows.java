@@ -7,7 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Windows of a fixed size that begin at multiples of an advance: tumbling if the advance is the size, hopping if it is less. Immutable.
+ * Fixed-size windows that start at every multiple of an advance interval since the epoch. They are tumbling if the
+ * interval equals the size, and hopping if it is smaller. Immutable.
  */
 public final class TimeWindows extends Windows<TimeWindow> {
 
@@ -42,7 +43,8 @@ public final class TimeWindows extends Windows<TimeWindow> {
     }
 
     /**
-     * Returns tumbling windows that take records until stream time has passed their end by a grace period.
+     * Returns tumbling windows that accept records until stream time passes their end plus the grace period, {@code
+     * afterWindowEnd}.
      *
      * @throws IllegalArgumentException if the size is not positive or the grace period negative
      */

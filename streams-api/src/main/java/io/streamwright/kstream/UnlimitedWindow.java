@@ -4,9 +4,8 @@ package io.streamwright.kstream;
 public class UnlimitedWindow extends Window {
 
     /**
-     * Makes a window.
+     * Creates a window that starts at {@code startMs}, in milliseconds since the epoch, and never ends.
      *
-     * @param startMs in ms since the epoch
      * @throws IllegalArgumentException if the start is negative
      */
     public UnlimitedWindow(long startMs) {

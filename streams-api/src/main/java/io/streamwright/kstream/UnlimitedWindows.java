@@ -17,7 +17,7 @@ public final class UnlimitedWindows extends Windows<UnlimitedWindow> {
         this.startMs = startMs;
     }
 
-    /** Returns the window that starts with the epoch. */
+    /** Returns a single window that starts at timestamp 0 and never ends. */
     public static UnlimitedWindows of() {
         return new UnlimitedWindows(0);
     }

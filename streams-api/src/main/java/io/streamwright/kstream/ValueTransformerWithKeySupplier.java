@@ -19,8 +19,8 @@ public interface ValueTransformerWithKeySupplier<
         extends ConnectedStoreProvider, Supplier<ValueTransformerWithKey<K, V, VR>> {
 
     /**
-     * Returns a new transformer on every call. One is needed per task, after each abort, and for each join that looks
-     * up rows through it.
+     * Returns a new transformer on every call. It is called for each task, again after each aborted transaction, and
+     * for each join that computes rows of the transformed table on lookup.
      */
     @Override
     ValueTransformerWithKey<K, V, VR> get();

@@ -13,11 +13,9 @@ public abstract class Window {
     protected final long endMs;
 
     /**
-     * Makes a window.
+     * Creates a window with bounds in milliseconds since the epoch.
      *
-     * @param startMs in ms since the epoch
-     * @param endMs in ms since the epoch
-     * @throws IllegalArgumentException if the start is negative, or the end lies before it
+     * @throws IllegalArgumentException if the start is negative, or the end is before it
      */
     public Window(long startMs, long endMs) throws IllegalArgumentException {
         if (startMs < 0) {

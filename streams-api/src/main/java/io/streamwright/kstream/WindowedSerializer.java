@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface WindowedSerializer<T> extends Serializer<Windowed<T>> {
 
-    /** Serializes the key without its window, which decides the partition. */
+    /** Serializes only the inner key, without the window. These bytes decide the record's partition. */
     byte @Nullable [] serializeBaseKey(String topic, Windowed<T> data);
 
-    /** Serializes the key without its window, which decides the partition. */
+    /** Serializes only the inner key, without the window. These bytes decide the record's partition. */
     byte @Nullable [] serializeBaseKey(String topic, Headers headers, Windowed<T> data);
 }

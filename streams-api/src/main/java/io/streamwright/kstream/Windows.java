@@ -12,10 +12,13 @@ public abstract class Windows<W extends Window> {
     /** The grace period of windows that close as soon as they end. */
     protected static final long NO_GRACE_PERIOD = 0L;
 
-    /** The default of window size plus grace period in deprecated factories, in milliseconds. */
+    /**
+     * 24 hours in milliseconds. Deprecated factory methods subtract the window size from it to get their default grace
+     * period.
+     */
     protected static final long DEPRECATED_DEFAULT_24_HR_GRACE_PERIOD = 24 * 60 * 60 * 1000L;
 
-    /** For subclasses. */
+    /** Constructor for subclasses, which define the window bounds. */
     protected Windows() {}
 
     /** Returns the windows that contain a timestamp (epoch milliseconds), keyed by start time in ascending order. */

@@ -23,14 +23,21 @@ public final class ActivePlacement {
     private final Map<ProcessId, NavigableSet<TaskId>> tasksOf = new TreeMap<>();
     private final Map<TaskId, ProcessId> homes = new TreeMap<>();
 
-    /** Creates an empty placement, which updates {@code loads} as it assigns tasks. */
+    /**
+     * Creates an assignment of active tasks that has no tasks yet.
+     *
+     * @param loads the task count of each process, which is updated as tasks are assigned
+     * @param affinity measures how much of a task's state a process would have to restore
+     */
     public ActivePlacement(ProcessLoads loads, Affinity affinity) {
         this.loads = loads;
         this.affinity = affinity;
         loads.processes().forEach(process -> tasksOf.put(process, new TreeSet<>()));
     }
 
-    /** Assigns an unplaced task to the given process, typically its previous owner. */
+    /**
+     * Assigns a task that is not yet assigned to the given process, typically the one that ran it before the rebalance.
+     */
     public void keep(TaskId task, ProcessId process) {
         homes.put(task, process);
         tasksOf(process).add(task);
@@ -38,8 +45,8 @@ public final class ActivePlacement {
     }
 
     /**
-     * Assigns each task to the process that lacks the least of its state, by {@link Affinity#distance}. Ties are broken
-     * by load, then by the number of tasks of the same sub-topology.
+     * Assigns each task to the process that has the least of its state to restore, by {@link Affinity#distance}. Ties
+     * go to the least loaded process, then to the one with the fewest tasks of the same sub-topology.
      */
     public void place(Collection<TaskId> tasks) {
         for (TaskId task : new TreeSet<>(tasks)) {
@@ -81,7 +88,10 @@ public final class ActivePlacement {
 
     private record Move(TaskId task, ProcessId from, ProcessId to) {}
 
-    /** Returns how much more of the task's state is missing after a move than before, by {@link Affinity#distance}. */
+    /**
+     * Returns how much more of the task's state the move's destination process would have to restore than its source,
+     * by {@link Affinity#distance}.
+     */
     private long loss(Move move) {
         return affinity.distance(move.task, move.to) - affinity.distance(move.task, move.from);
     }
@@ -96,7 +106,10 @@ public final class ActivePlacement {
                 .toList();
     }
 
-    /** Returns the most loaded processes among those with a movable task. */
+    /**
+     * Returns the most loaded processes among those that host one of the {@code allowed} tasks, which are the tasks
+     * that may move.
+     */
     private List<ProcessId> busiest(NavigableSet<TaskId> allowed) {
         List<ProcessId> candidates = loads.processes().stream()
                 .filter(process -> !Collections.disjoint(tasksOf(process), allowed))
@@ -106,7 +119,7 @@ public final class ActivePlacement {
                 .toList();
     }
 
-    /** How many tasks of the same sub-topology a process has. */
+    /** Returns how many tasks of {@code task}'s sub-topology are assigned to the process. */
     private int alike(TaskId task, ProcessId process) {
         return tasksOf(process)
                 .subSet(
@@ -123,7 +136,7 @@ public final class ActivePlacement {
         return tasks;
     }
 
-    /** Returns the process of each task, sorted by task id. */
+    /** Returns the process that each active task is assigned to, sorted by task id. */
     public Map<TaskId, ProcessId> homes() {
         return Collections.unmodifiableMap(homes);
     }

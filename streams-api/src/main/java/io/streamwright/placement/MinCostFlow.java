@@ -64,7 +64,10 @@ final class MinCostFlow {
         return edge;
     }
 
-    /** Computes the flow and returns its total. Afterwards, {@link Edge#flow()} gives the flow on each edge. */
+    /**
+     * Computes the cheapest maximum flow from node {@code source} to node {@code sink} and returns its amount.
+     * Afterwards, {@link Edge#flow()} gives the flow on each edge.
+     */
     int send(int source, int sink) {
         long[] potential = new long[edgesFrom.size()];
         Edge[] reachedBy = new Edge[edgesFrom.size()];
@@ -83,7 +86,14 @@ final class MinCostFlow {
         return sent;
     }
 
-    /** Finds the cheapest augmenting path and adds each node's distance, capped at the sink's, to its potential. */
+    /**
+     * Finds the cheapest path with spare capacity from {@code source} to {@code sink} by Dijkstra's algorithm, and
+     * returns whether there is one.
+     *
+     * @param potential the offset for each node that keeps edge costs non-negative; raised by the node's distance,
+     *     capped at the sink's
+     * @param reachedBy receives the edge by which the path enters each node
+     */
     private boolean findPath(int source, int sink, long[] potential, Edge[] reachedBy) {
         long[] distance = new long[edgesFrom.size()];
         boolean[] isSettled = new boolean[edgesFrom.size()];
@@ -117,7 +127,10 @@ final class MinCostFlow {
         return true;
     }
 
-    /** A queue entry, ordered by distance and then by node so that ties are broken deterministically. */
+    /**
+     * A node and its distance from the source, in the priority queue of Dijkstra's algorithm. Ordered by distance and
+     * then by node, so that ties are broken deterministically.
+     */
     private record Reached(int node, long distance) implements Comparable<Reached> {
         @Override
         public int compareTo(Reached other) {

@@ -15,12 +15,14 @@ public final class ProcessLoads {
     private final SortedMap<ProcessId, Integer> threads = new TreeMap<>();
     private final Map<ProcessId, Integer> tasks = new TreeMap<>();
 
-    /** Starts all loads at zero. A process without workers is treated as having one. */
+    /**
+     * Creates a tracker in which no process has tasks yet. A process without stream threads is treated as having one.
+     */
     public ProcessLoads(Map<ProcessId, KafkaStreamsState> processes) {
         processes.forEach((id, state) -> threads.put(id, Math.max(1, state.numProcessingThreads())));
     }
 
-    /** Returns all processes, in order. */
+    /** Returns the ids of all processes, in ascending order. */
     public SortedSet<ProcessId> processes() {
         return Collections.unmodifiableSortedSet(new TreeSet<>(threads.keySet()));
     }
@@ -34,7 +36,10 @@ public final class ProcessLoads {
         return tasks.getOrDefault(process, 0);
     }
 
-    /** Compares the loads of two processes with the given additional tasks. Cross-multiplies to avoid rounding. */
+    /**
+     * Compares the tasks per thread that two processes would have with {@code moreOfFirst} and {@code moreOfSecond}
+     * additional tasks. The result is negative if {@code first} would have fewer. Cross-multiplies to avoid rounding.
+     */
     int compare(ProcessId first, int moreOfFirst, ProcessId second, int moreOfSecond) {
         return Long.compare(
                 (long) (count(first) + moreOfFirst) * threadsOf(second),

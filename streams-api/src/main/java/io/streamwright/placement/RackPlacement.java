@@ -33,8 +33,9 @@ public final class RackPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(RackPlacement.class);
 
     /**
-     * How often all standbys are reconsidered at most when rack-aware tags are configured. They then move one replica
-     * at a time, and one move can enable another.
+     * The maximum number of times that standby optimization loops over all standbys when {@code
+     * rack.aware.assignment.tags} is set. It needs several iterations because it then moves one replica of a task at a
+     * time, and one move can enable another.
      */
     private static final int MAX_ITERATIONS = 4;
 
@@ -44,7 +45,13 @@ public final class RackPlacement {
     private final int trafficCost;
     private final int nonOverlapCost;
 
-    /** Creates an optimizer that modifies {@code assignments} in place, adding any missing processes. */
+    /**
+     * Creates a rack-aware optimizer that modifies {@code assignments} in place, adding an empty assignment for any
+     * process without one.
+     *
+     * @param trafficCost the cost of each partition that a task reads from another rack
+     * @param nonOverlapCost the cost of moving a task to another process
+     */
     public RackPlacement(
             ApplicationState application,
             Map<ProcessId, KafkaStreamsAssignment> assignments,
@@ -79,7 +86,7 @@ public final class RackPlacement {
     }
 
     /**
-     * Optimizes the placement of the given active tasks.
+     * Swaps the given active tasks between processes to reduce cross-rack traffic.
      *
      * @throws IllegalArgumentException if one is not assigned to exactly one process; nothing was changed
      */
@@ -100,8 +107,9 @@ public final class RackPlacement {
     }
 
     /**
-     * Optimizes the placement of the given tasks' standbys. A standby never moves to a process that already hosts the
-     * task, and no move reduces the task's spread across the configured tags.
+     * Swaps the given tasks' standbys between processes to reduce cross-rack traffic. A standby never moves to a
+     * process that already hosts the task, and no move leaves a task's replicas on fewer distinct values of the {@code
+     * rack.aware.assignment.tags}.
      */
     public void moveStandbys(SortedSet<TaskId> tasks) {
         StandbyPlacement.addMissing(application, assignments);
@@ -123,7 +131,12 @@ public final class RackPlacement {
         }
     }
 
-    /** Moves one standby of each task, while the others stay. */
+    /**
+     * Reassigns at most one standby of each task to reduce cross-rack traffic, and returns whether any moved.
+     *
+     * @param replica the index of the standby to consider, among a task's standbys sorted by process id
+     * @param moves decides whether a move is allowed
+     */
     private boolean moveOneStandby(SortedSet<TaskId> tasks, int replica, MoveStandbyTaskPredicate moves) {
         SortedMap<TaskId, Set<ProcessId>> movable = new TreeMap<>();
         homes(tasks, AssignedTask.Type.STANDBY).forEach((task, homes) -> {
@@ -183,7 +196,10 @@ public final class RackPlacement {
                         .count();
     }
 
-    /** A task reads all its partitions, a standby its changelogs only. */
+    /**
+     * Returns the partitions that count towards a task's traffic: all of them for an active task, only the changelogs
+     * for a standby.
+     */
     private static Stream<TaskTopicPartition> partitions(TaskInfo task, AssignedTask.Type type) {
         return task.topicPartitions().stream()
                 .filter(partition -> type == AssignedTask.Type.ACTIVE || partition.isChangelog());

@@ -37,7 +37,7 @@ final class ReplicaFlow {
     private final int units;
 
     /**
-     * Defines the problem to solve.
+     * Creates a solver that reassigns task replicas among {@code processes} at the lowest total {@code cost}.
      *
      * @param replicas the current hosts of each task's replicas
      * @param isAllowed whether a replica may move to a process that is not a current host
@@ -107,7 +107,11 @@ final class ReplicaFlow {
         return solution;
     }
 
-    /** Returns each task's scaled cost on each eligible process, relative to its cheapest one, plus a move penalty. */
+    /**
+     * Returns the cost of placing each task on each eligible process, for the edges of the flow network. Each cost is
+     * relative to the task's cheapest process, and is multiplied so that the small penalty added for moving a task only
+     * breaks ties.
+     */
     private Map<TaskId, Map<ProcessId, Long>> costs() {
         Map<TaskId, Map<ProcessId, Long>> costs = new TreeMap<>();
         replicas.forEach((task, homes) -> {
@@ -132,7 +136,13 @@ final class ReplicaFlow {
         return knewBefore.test(task, process) ? 1 : 2;
     }
 
-    /** Adds one sub-topology's balancing nodes. Flow up to a process's proportional share, rounded up, is free. */
+    /**
+     * Adds a node for each process to the flow network, to spread a sub-topology's replicas evenly, and returns these
+     * nodes. A process takes its proportional share of the replicas, rounded up, at no cost.
+     *
+     * @param exits each process's existing node, which leads to the sink
+     * @param tooMuch the cost of each replica beyond the share
+     */
     private Map<ProcessId, Integer> sharesOf(
             int subtopology, MinCostFlow network, Map<ProcessId, Integer> exits, long tooMuch) {
         int size = replicas.entrySet().stream()

@@ -35,7 +35,8 @@ public final class StandbyPlacement {
     private final Affinity affinity;
 
     /**
-     * Creates a placement that considers only load and tags.
+     * Creates a standby assignor that chooses processes by their load and client tags, ignoring the state that they
+     * already have.
      *
      * @param assignments modified in place; missing processes are added
      */
@@ -44,9 +45,10 @@ public final class StandbyPlacement {
     }
 
     /**
-     * Creates a placement that ranks processes by affinity first and load second.
+     * Creates a standby assignor that prefers the processes with the least state to restore, as measured by {@code
+     * affinity}, and among those the least loaded.
      *
-     * @param loads the current loads, which are updated as standbys are placed
+     * @param loads the task count of each process, which is updated as standbys are assigned
      */
     public StandbyPlacement(
             ApplicationState application,
@@ -108,7 +110,10 @@ public final class StandbyPlacement {
         });
     }
 
-    /** Places standbys on processes with distinct tag values, and returns the number left unplaced. */
+    /**
+     * Assigns up to {@code count} standbys of the task to processes whose values for the client {@code tags} differ
+     * from those of its other hosts. Returns the number left unassigned.
+     */
     private int placeApart(TaskId task, int count, List<String> tags) {
         Optional<ProcessId> active = new TreeSet<>(assignments.keySet())
                 .stream()
@@ -133,7 +138,8 @@ public final class StandbyPlacement {
     }
 
     /**
-     * Moves a task's standbys to the processes that have most of its state, unless that reduces the spread across tags.
+     * Moves a task's standbys to the processes that already have most of its state, unless its replicas would then be
+     * spread less widely over the values of the client {@code tags}.
      */
     private void keepNearest(TaskId task, List<String> tags) {
         List<ProcessId> placed = loads.processes().stream()
@@ -182,8 +188,8 @@ public final class StandbyPlacement {
     }
 
     /**
-     * Moves standbys to less loaded processes until no move improves the balance, preserving the spread across tags.
-     * The standby that loses the least affinity moves first.
+     * Moves standbys to less loaded processes until no move improves the balance, keeping each task's replicas spread
+     * over client tag values. Prefers the standby whose move adds the least state to restore.
      *
      * @return whether any standby moved
      */
@@ -204,7 +210,10 @@ public final class StandbyPlacement {
 
     private record Move(TaskId task, ProcessId from, ProcessId to) {}
 
-    /** Finds a balancing move, trying the most loaded sources and the least loaded destinations first. */
+    /**
+     * Finds a standby whose move to another process would even out the load, or returns empty. Tries the most loaded
+     * sources and the least loaded destinations first.
+     */
     private Optional<Move> nextMove(MoveStandbyTaskPredicate isAllowed) {
         List<ProcessId> byLoad =
                 loads.processes().stream().sorted(loads.byLoad()).toList();

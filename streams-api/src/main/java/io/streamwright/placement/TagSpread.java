@@ -25,7 +25,7 @@ final class TagSpread {
     private final Map<String, Set<String>> usedValues = new HashMap<>();
     private int usedProcesses;
 
-    /** Creates a tracker for the given tag names, with no hosts yet. */
+    /** Creates a tracker of the values of the client {@code tags} that one task's replicas occupy, initially none. */
     TagSpread(Map<ProcessId, KafkaStreamsState> processes, Collection<String> tags) {
         this.processes = processes;
         this.tags = Set.copyOf(tags);
@@ -52,7 +52,10 @@ final class TagSpread {
                 .count();
     }
 
-    /** Returns whether a process differs from all hosts in every tag that is still considered. */
+    /**
+     * Returns whether a process shares no client tag value with the processes that already host the task. A tag is
+     * ignored once the task has as many hosts as the tag has distinct values.
+     */
     boolean isApart(ProcessId process) {
         Map<String, String> own = tagsOf(process);
         return usedValues.entrySet().stream().noneMatch(used -> {
@@ -69,7 +72,10 @@ final class TagSpread {
         return state.clientTags();
     }
 
-    /** Returns a predicate that allows a standby move unless it reduces the task's spread across tags. */
+    /**
+     * Returns a predicate that allows a standby move unless the task's replicas would then be spread less widely over
+     * the values of the {@code rack.aware.assignment.tags}.
+     */
     static MoveStandbyTaskPredicate keepingDifference(ApplicationState application) {
         List<String> tags = application.assignmentConfigs().rackAwareAssignmentTags();
         Map<ProcessId, KafkaStreamsState> processes = application.kafkaStreamsStates(false);
@@ -90,7 +96,8 @@ final class TagSpread {
     }
 
     /**
-     * Returns whether {@code some} has at least as many distinct tag values as {@code others}, and no more duplicates.
+     * Returns whether the processes in {@code some} are spread at least as widely over the client {@code tags} as those
+     * in {@code others}: they have at least as many distinct tag values, and no more repeated ones.
      */
     static boolean differsAsMuch(
             List<KafkaStreamsState> some, List<KafkaStreamsState> others, Collection<String> tags) {

@@ -61,8 +61,8 @@ public interface ProcessorContext {
     <S extends StateStore> S getStateStore(String name);
 
     /**
-     * Schedules a periodic punctuation until it is cancelled or the transformer is closed. See {@link
-     * io.streamwright.processor.api.ProcessingContext#schedule(Duration, PunctuationType, Punctuator)}.
+     * Schedules a periodic punctuation until it is cancelled or the transformer is closed. If intervals are missed
+     * because stream time jumps or the thread is busy, the punctuator is called only once for all of them.
      *
      * @return a handle for cancelling the punctuation
      * @throws IllegalArgumentException if the interval is shorter than 1 ms

@@ -23,7 +23,8 @@ public interface StreamPartitioner<K extends @Nullable Object, V extends @Nullab
      * Chooses the partitions for a record by its key, value and headers. The engine calls this overload, which by
      * default ignores the headers.
      *
-     * @return see {@link #partitions(String, Object, Object, int)}
+     * @return the target partitions, each from 0 to {@code numPartitions - 1}. An empty set drops the record; an empty
+     *     {@code Optional} selects the default, which hashes the serialized key
      */
     default Optional<Set<Integer>> partitions(String topic, K key, V value, Headers headers, int numPartitions) {
         return partitions(topic, key, value, numPartitions);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Identifies a task by its sub-topology and partition. */
 public class TaskId implements Comparable<TaskId> {
 
-    /** Follows the topology name in the text form. */
+    /** Separates the topology name from the rest of a task id's string form, as in {@code orders__0_3}. */
     public static final String NAMED_TOPOLOGY_DELIMITER = "__";
 
     private static final Comparator<TaskId> ORDER = Comparator.comparing(TaskId::prefix)
@@ -25,7 +25,10 @@ public class TaskId implements Comparable<TaskId> {
         this(subtopology, partition, null);
     }
 
-    /** Creates a task id with a topology name; null or empty means none. The engine's own tasks have none. */
+    /**
+     * Creates the id of a task in a named topology. A null or empty {@code topologyName} means an unnamed topology, as
+     * for all tasks that Streamwright itself creates.
+     */
     public TaskId(int subtopology, int partition, @Nullable String topologyName) {
         this.topologyName = Strings.emptyToNull(topologyName);
         this.subtopology = subtopology;

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 /** The destination and timestamp of a record forwarded through {@link ProcessorContext}. */
 public class To {
 
-    /** The child's name; null for all children. */
+    /** The name of the child node to forward to; null for all children. */
     protected @Nullable String childName;
 
-    /** Milliseconds since the epoch; -1 to keep the current record's timestamp. */
+    /** The forwarded record's timestamp, in milliseconds since the epoch; -1 to keep the current record's timestamp. */
     protected long timestamp;
 
     private To(@Nullable String childName, long timestamp) {
@@ -17,12 +17,12 @@ public class To {
         this.timestamp = timestamp;
     }
 
-    /** Copies a destination. */
+    /** Creates a copy with the same child name and timestamp. */
     protected To(To to) {
         this(to.childName, to.timestamp);
     }
 
-    /** Takes the child and timestamp of another destination. */
+    /** Overwrites this object's child name and timestamp with those of {@code to}. */
     protected void update(To to) {
         childName = to.childName;
         timestamp = to.timestamp;
@@ -38,7 +38,7 @@ public class To {
         return child(null);
     }
 
-    /** Returns this destination with a timestamp in milliseconds since the epoch. */
+    /** Returns a copy that gives the forwarded record this timestamp, in milliseconds since the epoch. */
     public To withTimestamp(long timestamp) {
         return new To(childName, timestamp);
     }

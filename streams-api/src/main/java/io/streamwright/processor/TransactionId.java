@@ -32,9 +32,9 @@ public record TransactionId(TaskId taskId, Map<TopicPartition, Long> startOffset
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     /**
-     * Copies the offsets.
+     * Creates a transaction id with a sorted copy of the start offsets.
      *
-     * @throws IllegalArgumentException if there are none, or one is negative
+     * @throws IllegalArgumentException if there are no offsets, or one is negative
      */
     public TransactionId {
         startOffsets = ImmutableSortedMap.copyOf(startOffsets, ORDER);

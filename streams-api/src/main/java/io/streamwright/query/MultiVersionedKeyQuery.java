@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Queries a versioned store for the versions of a key that were valid at any point in an inclusive time range
- * (KIP-968). By default the latest version comes first. Versions superseded before the retained history begins are
- * omitted.
+ * (KIP-968). By default the latest version comes first. Versions that were superseded longer ago than the history
+ * retention are omitted.
  */
 public final class MultiVersionedKeyQuery<K, V> implements Query<VersionedRecordIterator<V>> {
 

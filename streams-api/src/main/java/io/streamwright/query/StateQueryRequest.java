@@ -16,7 +16,7 @@ public class StateQueryRequest<R> {
     private final String storeName;
     private final Query<R> query;
     private final PositionBound positionBound;
-    /** Null selects all local partitions. */
+    /** The store partitions to query; null for all partitions on this instance. */
     private final @Nullable Set<Integer> partitions;
 
     private final boolean executionInfo;

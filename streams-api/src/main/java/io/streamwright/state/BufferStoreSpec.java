@@ -7,11 +7,11 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The specification of a suppression buffer, which holds table updates until they are due.
+ * The configuration of the store in which {@code KTable.suppress} buffers updates until it emits them.
  *
  * @param name the store's name
- * @param keySerde null: the configured default
- * @param valueSerde null: the configured default
+ * @param keySerde the key serde; null selects the configured default
+ * @param valueSerde the value serde; null selects the configured default
  * @param loggingEnabled whether changes go to a changelog topic
  * @param logConfig settings of the changelog topic; empty if there is none
  * @param <K> the keys

@@ -17,7 +17,7 @@ public class BuiltInDslStoreSuppliers {
     /** Supplies in-memory stores. */
     public static final DslStoreSuppliers IN_MEMORY = new InMemoryDslStoreSuppliers();
 
-    /** Instances have no use; see the constants and nested classes. */
+    /** Exists for compatibility; the class has only static members. */
     public BuiltInDslStoreSuppliers() {}
 
     private static BuiltInWindowStore windows(StoreLocation location, DslWindowParams params) {

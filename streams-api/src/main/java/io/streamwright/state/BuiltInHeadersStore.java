@@ -2,20 +2,30 @@ package io.streamwright.state;
 
 import org.apache.kafka.common.utils.Bytes;
 
-/** Wraps a built-in store supplier to mark it as storing headers. */
+/** Wraps a built-in store supplier to mark its store as keeping record headers with each value. */
 public sealed interface BuiltInHeadersStore extends HeadersBytesStoreSupplier {
 
-    /** Removes the headers wrapper from a supplier, if present. Store builders track the format themselves. */
+    /**
+     * Returns the underlying supplier if {@code supplier} is a {@code BuiltInHeadersStore} wrapper, and otherwise
+     * {@code supplier} itself. Store builders do not need the wrapper, because they track themselves whether headers
+     * are stored.
+     */
     static KeyValueBytesStoreSupplier store(KeyValueBytesStoreSupplier supplier) {
         return supplier instanceof KeyValue keeping ? keeping.store : supplier;
     }
 
-    /** Removes the headers wrapper from a window store supplier, if present. */
+    /**
+     * Returns the underlying window store supplier if {@code supplier} is a {@code BuiltInHeadersStore} wrapper, and
+     * otherwise {@code supplier} itself.
+     */
     static WindowBytesStoreSupplier store(WindowBytesStoreSupplier supplier) {
         return supplier instanceof Window keeping ? keeping.store : supplier;
     }
 
-    /** Removes the headers wrapper from a session store supplier, if present. */
+    /**
+     * Returns the underlying session store supplier if {@code supplier} is a {@code BuiltInHeadersStore} wrapper, and
+     * otherwise {@code supplier} itself.
+     */
     static SessionBytesStoreSupplier store(SessionBytesStoreSupplier supplier) {
         return supplier instanceof Session keeping ? keeping.store : supplier;
     }

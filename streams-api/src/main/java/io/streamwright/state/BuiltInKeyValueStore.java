@@ -11,7 +11,7 @@ import org.apache.kafka.common.utils.Bytes;
 public record BuiltInKeyValueStore(String name, StoreLocation location, boolean rowsByTime)
         implements KeyValueBytesStoreSupplier {
 
-    /** Creates a supplier without a time index. */
+    /** Creates a supplier whose store has no secondary index by record timestamp. */
     BuiltInKeyValueStore(String name, StoreLocation location) {
         this(name, location, false);
     }

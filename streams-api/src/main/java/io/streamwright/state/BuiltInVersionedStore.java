@@ -13,7 +13,10 @@ public record BuiltInVersionedStore(
         implements VersionedBytesStoreSupplier {
     private static final long MIN_SEGMENT_INTERVAL_MS = 2_000;
 
-    /** The default number of segments, which grows with the history retention. */
+    /**
+     * Maps a versioned store's history retention to the number of time segments into which its history is divided by
+     * default. Longer retentions get more segments.
+     */
     private enum Steps {
         UP_TO_A_MINUTE(60_000, 3),
         UP_TO_FIVE_MINUTES(300_000, 5),

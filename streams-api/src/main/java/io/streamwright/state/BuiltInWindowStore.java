@@ -22,7 +22,10 @@ public record BuiltInWindowStore(
         implements WindowBytesStoreSupplier {
     private static final long MIN_SEGMENT_INTERVAL_MS = 60_000;
 
-    /** Requires {@code 0 <= windowSize <= retentionPeriod} and at least one index. */
+    /**
+     * Requires {@code 0 <= windowSize <= retentionPeriod}, and that at least one of {@code timeOrdered} and {@code
+     * keyOrdered} is true.
+     */
     public BuiltInWindowStore {
         if (retentionPeriod < 0 || windowSize < 0) {
             throw new IllegalArgumentException("window store " + name + ": retention=" + retentionPeriod

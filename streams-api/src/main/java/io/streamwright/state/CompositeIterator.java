@@ -15,12 +15,18 @@ class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
         this.parts = parts;
     }
 
-    /** Opens an iterator on each store. If one fails, closes those already opened. */
+    /**
+     * Applies {@code query} to each store and returns the concatenation of the resulting iterators. If one fails to
+     * open, closes those already opened.
+     */
     static <S, K, V> KeyValueIterator<K, V> open(List<S> stores, Function<S, KeyValueIterator<K, V>> query) {
         return new CompositeIterator<>(ask(stores, query));
     }
 
-    /** Like {@link #open}, for the windows of one key. */
+    /**
+     * Applies {@code query}, which fetches the windows of one key, to each store and returns the concatenation of the
+     * resulting iterators. If one fails to open, closes those already opened.
+     */
     static <S, V> WindowStoreIterator<V> openWindows(List<S> stores, Function<S, WindowStoreIterator<V>> query) {
         return new OfWindows<>(ask(stores, query));
     }

@@ -2,7 +2,10 @@ package io.streamwright.state;
 
 import io.streamwright.processor.StateStore;
 
-/** A store with headers that offers a view without them, for DSL operators (KIP-1285). */
+/**
+ * A store that keeps record headers with its values, and gives DSL operators a view that reads and writes the values
+ * without them (KIP-1285).
+ */
 public interface KeepsHeaders {
 
     /**

@@ -39,7 +39,7 @@ public record KeyValueStoreSpec<K, V>(
         logConfig = loggingEnabled ? Map.copyOf(logConfig) : Map.of();
     }
 
-    /** Describes a store with a changelog and without caching. */
+    /** Creates a store specification that is named after the supplier, with logging enabled and caching disabled. */
     public static <K, V> KeyValueStoreSpec<K, V> of(
             KeyValueBytesStoreSupplier supplier,
             @Nullable Serde<K> keySerde,

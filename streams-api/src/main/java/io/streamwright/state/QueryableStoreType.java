@@ -9,7 +9,7 @@ import io.streamwright.processor.StateStore;
  */
 public interface QueryableStoreType<T> {
 
-    /** Returns whether a store is of this kind. */
+    /** Returns whether the given store can be queried through this store type. */
     boolean accepts(StateStore stateStore);
 
     /**

@@ -5,7 +5,7 @@ import io.streamwright.processor.StateStore;
 /** The built-in store types for interactive queries. */
 public final class QueryableStoreTypes {
 
-    /** Public as in Kafka Streams; all methods are static. */
+    /** Exists for compatibility with Kafka Streams; all methods are static. */
     public QueryableStoreTypes() {}
 
     /** Returns the type for querying key-value stores. Results omit any stored timestamps and headers. */
@@ -52,7 +52,9 @@ public final class QueryableStoreTypes {
         return new SessionStoreWithHeadersType<>();
     }
 
-    /** Accepts the stores that implement a given interface. */
+    /**
+     * The base class of the built-in queryable store types, which accepts any store that implements a given interface.
+     */
     private abstract static class Matcher<T> implements QueryableStoreType<T> {
 
         private final Class<?> accepted;

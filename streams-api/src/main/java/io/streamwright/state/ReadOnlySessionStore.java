@@ -37,13 +37,16 @@ public interface ReadOnlySessionStore<K, AGG> {
         throw new UnsupportedOperationException(getClass().getName() + " cannot find sessions by time");
     }
 
-    /** As {@link #findSessions(Object, long, long)}, the latest first. */
+    /**
+     * Returns the sessions of a key that overlap an inclusive time range, latest first. Times are in ms since the
+     * epoch.
+     */
     default KeyValueIterator<Windowed<K>, AGG> backwardFindSessions(
             K key, long earliestSessionEndTime, long latestSessionStartTime) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
     }
 
-    /** As {@link #findSessions(Object, Instant, Instant)}, the latest first. */
+    /** Returns the sessions of a key that overlap an inclusive time range, latest first. */
     default KeyValueIterator<Windowed<K>, AGG> backwardFindSessions(
             K key, Instant earliestSessionEndTime, Instant latestSessionStartTime) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
@@ -67,13 +70,19 @@ public interface ReadOnlySessionStore<K, AGG> {
         throw new UnsupportedOperationException(getClass().getName() + " cannot find sessions by time");
     }
 
-    /** As {@link #findSessions(Object, Object, long, long)}, in the opposite order. */
+    /**
+     * Returns the sessions in a key range that overlap an inclusive time range, in reverse order. Times are in ms since
+     * the epoch. A null key leaves that end of the key range open.
+     */
     default KeyValueIterator<Windowed<K>, AGG> backwardFindSessions(
             @Nullable K keyFrom, @Nullable K keyTo, long earliestSessionEndTime, long latestSessionStartTime) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
     }
 
-    /** As {@link #findSessions(Object, Object, Instant, Instant)}, in the opposite order. */
+    /**
+     * Returns the sessions in a key range that overlap an inclusive time range, in reverse order. A null key leaves
+     * that end of the key range open.
+     */
     default KeyValueIterator<Windowed<K>, AGG> backwardFindSessions(
             @Nullable K keyFrom, @Nullable K keyTo, Instant earliestSessionEndTime, Instant latestSessionStartTime) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");

@@ -7,11 +7,12 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The specification of a buffer that holds stream records until they are due.
+ * The configuration of the store in which a stream-table join buffers stream records until their grace period has
+ * passed.
  *
  * @param name the store's name
- * @param keySerde null: the configured default
- * @param valueSerde null: the configured default
+ * @param keySerde the key serde; null selects the configured default
+ * @param valueSerde the value serde; null selects the configured default
  * @param loggingEnabled whether changes go to a changelog topic
  * @param logConfig settings of the changelog topic; empty if there is none
  * @param <K> the keys
@@ -33,7 +34,10 @@ public record RecordBufferSpec<K, V>(
         logConfig = loggingEnabled ? Map.copyOf(logConfig) : Map.of();
     }
 
-    /** Returns a builder of a buffer with a changelog. */
+    /**
+     * Returns a store builder for the grace-period buffer of a stream-table join, with logging enabled. A null serde
+     * selects the configured default.
+     */
     public static <K, V> StoreBuilder<StateStore> builder(
             String name, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
         return new RecordBufferSpec<>(name, keySerde, valueSerde, true, Map.of()).builder();

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public interface SessionStore<K, AGG> extends StateStore, ReadOnlySessionStore<K, AGG> {
 
     /**
-     * Returns all sessions that end in an inclusive time range, in time order as far as the store's layout provides it.
+     * Returns the sessions of all keys that end in an inclusive time range. The result is in time order only as far as
+     * the store keeps its sessions sorted by time rather than by key.
      *
      * @param earliestSessionEndTime in ms since the epoch
      * @param latestSessionEndTime in ms since the epoch

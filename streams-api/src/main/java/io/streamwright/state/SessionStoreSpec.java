@@ -41,7 +41,7 @@ public record SessionStoreSpec<K, V>(
         logConfig = loggingEnabled ? Map.copyOf(logConfig) : Map.of();
     }
 
-    /** Describes a store with a changelog and without caching. */
+    /** Creates a store specification that is named after the supplier, with logging enabled and caching disabled. */
     public static <K, V> SessionStoreSpec<K, V> of(
             SessionBytesStoreSupplier supplier,
             @Nullable Serde<K> keySerde,

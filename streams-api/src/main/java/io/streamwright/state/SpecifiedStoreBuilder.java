@@ -3,8 +3,8 @@ package io.streamwright.state;
 import io.streamwright.processor.StateStore;
 
 /**
- * A store builder that exposes its specification, so that the engine can build a transactional store from it. All
- * builders from {@link Stores} implement it.
+ * A store builder that exposes the store's type, serdes and settings as a {@code StoreSpec}, so that the engine can
+ * build a transactional store from them. All builders from {@link Stores} implement it.
  */
 public interface SpecifiedStoreBuilder<T extends StateStore> extends StoreBuilder<T> {
 

@@ -89,7 +89,7 @@ public final class StateSerdes<K extends @Nullable Object, V extends @Nullable O
         return keyFrom(rawKey, new RecordHeaders());
     }
 
-    /** Deserializes a key. Null is also passed to the deserializer. */
+    /** Deserializes a key. The deserializer is called even if {@code rawKey} is null. */
     public K keyFrom(byte @Nullable [] rawKey, Headers headers) {
         return keySerde.deserializer().deserialize(topic, headers, rawKey);
     }
@@ -104,7 +104,7 @@ public final class StateSerdes<K extends @Nullable Object, V extends @Nullable O
         return valueFrom(rawValue, new RecordHeaders());
     }
 
-    /** Deserializes a value. Null is also passed to the deserializer. */
+    /** Deserializes a value. The deserializer is called even if {@code rawValue} is null. */
     public V valueFrom(byte @Nullable [] rawValue, Headers headers) {
         return valueSerde.deserializer().deserialize(topic, headers, rawValue);
     }

@@ -8,13 +8,13 @@ import org.apache.kafka.common.utils.Bytes;
 /** The factory for the built-in stores, loaded with {@link ServiceLoader}. For internal use. Thread-safe. */
 public interface StoreProvider {
 
-    /** Creates a key-value store from a specification in the plain format. */
+    /** Creates a key-value store that keeps values without timestamps or headers. */
     <K, V> KeyValueStore<K, V> keyValueStore(KeyValueStoreSpec<K, V> spec);
 
-    /** Creates a key-value store from a specification in the timestamped format. */
+    /** Creates a key-value store that keeps a timestamp with each value. */
     <K, V> TimestampedKeyValueStore<K, V> timestampedKeyValueStore(KeyValueStoreSpec<K, V> spec);
 
-    /** Creates a key-value store from a specification in the headers format. */
+    /** Creates a key-value store that keeps a timestamp and record headers with each value. */
     <K, V> TimestampedKeyValueStoreWithHeaders<K, V> timestampedKeyValueStoreWithHeaders(KeyValueStoreSpec<K, V> spec);
 
     /** Creates a key-value bytes store. */
@@ -23,13 +23,13 @@ public interface StoreProvider {
     /** Creates a bytes store that evicts the least recently used entry. */
     KeyValueStore<Bytes, byte[]> lruBytesStore(BuiltInLruStore supplier);
 
-    /** Creates a window store from a specification in the plain format. */
+    /** Creates a window store that keeps values without timestamps or headers. */
     <K, V> WindowStore<K, V> windowStore(WindowStoreSpec<K, V> spec);
 
-    /** Creates a window store from a specification in the timestamped format. */
+    /** Creates a window store that keeps a timestamp with each value. */
     <K, V> TimestampedWindowStore<K, V> timestampedWindowStore(WindowStoreSpec<K, V> spec);
 
-    /** Creates a window store from a specification in the headers format. */
+    /** Creates a window store that keeps a timestamp and record headers with each value. */
     <K, V> TimestampedWindowStoreWithHeaders<K, V> timestampedWindowStoreWithHeaders(WindowStoreSpec<K, V> spec);
 
     /** Creates a window bytes store. */
@@ -44,13 +44,13 @@ public interface StoreProvider {
     /** Creates a versioned bytes store. */
     VersionedBytesStore versionedBytesStore(BuiltInVersionedStore supplier);
 
-    /** Creates a buffer for stream records. */
+    /** Creates the store in which a stream-table join buffers stream records during its grace period. */
     StateStore recordBuffer(RecordBufferSpec<?, ?> spec);
 
     /** Creates a session store. */
     <K, V> SessionStore<K, V> sessionStore(SessionStoreSpec<K, V> spec);
 
-    /** Creates a session store from a specification in the headers format. */
+    /** Creates a session store that keeps record headers with each aggregate. */
     <K, V> SessionStoreWithHeaders<K, V> sessionStoreWithHeaders(SessionStoreSpec<K, V> spec);
 
     /** Creates a session bytes store. */

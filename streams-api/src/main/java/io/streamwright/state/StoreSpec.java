@@ -23,11 +23,11 @@ public sealed interface StoreSpec<S extends StoreSpec<S>>
     /** Returns the store's name. */
     String name();
 
-    /** Returns the serde of the keys; null: the configured default. */
+    /** Returns the key serde, or null if the configured default applies. */
     @Nullable
     Serde<?> keySerde();
 
-    /** Returns the serde of the values, without timestamps and headers; null: the configured default. */
+    /** Returns the serde of the values, without timestamps and headers, or null if the configured default applies. */
     @Nullable
     Serde<?> valueSerde();
 
@@ -88,7 +88,7 @@ public sealed interface StoreSpec<S extends StoreSpec<S>>
         /** Visits a versioned store. */
         <K, V> R versioned(VersionedStoreSpec<K, V> spec);
 
-        /** Visits a buffer for stream records. */
+        /** Visits the grace-period buffer of a stream-table join. */
         <K, V> R recordBuffer(RecordBufferSpec<K, V> spec);
     }
 }

@@ -5,7 +5,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Builds stores from a specification.
+ * The {@code StoreBuilder} implementation behind {@code Stores}, which keeps the store's settings in a {@code
+ * StoreSpec}.
  *
  * <p>Modified only by the thread that builds the topology, and safe to share afterwards.
  */

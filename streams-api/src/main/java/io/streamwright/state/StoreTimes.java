@@ -12,6 +12,7 @@ final class StoreTimes {
     /**
      * Converts an instant to ms since the epoch.
      *
+     * @param name the argument's name, for error messages
      * @throws IllegalArgumentException on overflow
      */
     static long ms(Instant time, String name) {
@@ -25,6 +26,7 @@ final class StoreTimes {
     /**
      * Converts a duration to ms.
      *
+     * @param name the argument's name, for error messages
      * @throws IllegalArgumentException on overflow
      */
     static long ms(Duration duration, String name) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Stores {
 
-    /** Public as in Kafka Streams; all methods are static. */
+    /** Exists for compatibility with Kafka Streams; all methods are static. */
     public Stores() {}
 
     /** Returns a supplier of persistent key-value stores. */

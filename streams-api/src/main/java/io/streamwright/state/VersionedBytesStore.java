@@ -11,13 +11,30 @@ import org.jspecify.annotations.Nullable;
  */
 public interface VersionedBytesStore extends KeyValueStore<Bytes, byte[]>, TimestampedBytesStore {
 
-    /** As {@link VersionedKeyValueStore#put(Object, Object, long)}. */
+    /**
+     * Adds a version of a key that is valid from {@code timestamp}, in ms since the epoch. A null value is a tombstone.
+     *
+     * @return the timestamp of the key's next version; -1 if there is none; {@code Long.MIN_VALUE} if the write was
+     *     ignored because it is older than the history retention
+     * @see VersionedKeyValueStore#put(Object, Object, long)
+     */
     long put(Bytes key, byte @Nullable [] value, long timestamp);
 
-    /** As {@link VersionedKeyValueStore#get(Object, long)}. */
+    /**
+     * Returns the value that a key had at {@code asOfTimestamp}, in ms since the epoch, or null if none is found. The
+     * value is prefixed with its 8-byte timestamp.
+     *
+     * @see VersionedKeyValueStore#get(Object, long)
+     */
     byte @Nullable [] get(Bytes key, long asOfTimestamp);
 
-    /** As {@link VersionedKeyValueStore#delete(Object, long)}. */
+    /**
+     * Deletes a key from {@code timestamp}, in ms since the epoch, until its next version.
+     *
+     * @return the value that was valid at that time, prefixed with its 8-byte timestamp; null if there was none or the
+     *     time is older than the history retention
+     * @see VersionedKeyValueStore#delete(Object, long)
+     */
     byte @Nullable [] delete(Bytes key, long timestamp);
 
     @Override

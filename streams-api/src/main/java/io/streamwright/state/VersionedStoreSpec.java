@@ -30,7 +30,7 @@ public record VersionedStoreSpec<K, V>(
         logConfig = loggingEnabled ? Map.copyOf(logConfig) : Map.of();
     }
 
-    /** Describes a store with a changelog. */
+    /** Creates a store specification that is named after the supplier, with logging enabled. */
     public static <K, V> VersionedStoreSpec<K, V> of(
             VersionedBytesStoreSupplier supplier, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
         return new VersionedStoreSpec<>(supplier.name(), supplier, keySerde, valueSerde, true, Map.of());
@@ -63,7 +63,7 @@ public record VersionedStoreSpec<K, V>(
     }
 
     /**
-     * Returns this specification unchanged.
+     * Returns this specification unchanged, because versioned stores do not support caching.
      *
      * @throws IllegalStateException if {@code enabled} is true
      */

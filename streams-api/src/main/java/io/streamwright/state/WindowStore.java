@@ -25,7 +25,10 @@ public interface WindowStore<K, V> extends StateStore, ReadOnlyWindowStore<K, V>
      */
     void put(K key, @Nullable V value, long windowStartTimestamp);
 
-    /** Returns the windows of a key, the earliest first; times are in ms since the epoch. */
+    /**
+     * Returns the windows of a key that start in an inclusive time range, earliest first. Times are in ms since the
+     * epoch.
+     */
     WindowStoreIterator<V> fetch(K key, long timeFrom, long timeTo);
 
     @Override
@@ -33,7 +36,10 @@ public interface WindowStore<K, V> extends StateStore, ReadOnlyWindowStore<K, V>
         return fetch(key, StoreTimes.ms(timeFrom, "timeFrom"), StoreTimes.ms(timeTo, "timeTo"));
     }
 
-    /** Returns the windows of a key, the latest first; times are in ms since the epoch. */
+    /**
+     * Returns the windows of a key that start in an inclusive time range, latest first. Times are in ms since the
+     * epoch.
+     */
     default WindowStoreIterator<V> backwardFetch(K key, long timeFrom, long timeTo) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
     }
@@ -44,7 +50,10 @@ public interface WindowStore<K, V> extends StateStore, ReadOnlyWindowStore<K, V>
         return backwardFetch(key, StoreTimes.ms(timeFrom, "timeFrom"), StoreTimes.ms(timeTo, "timeTo"));
     }
 
-    /** Returns the windows of a range of keys, where null leaves a side open; times are in ms since the epoch. */
+    /**
+     * Returns the windows in a key range that start in an inclusive time range, given in ms since the epoch. A null key
+     * leaves that end of the key range open.
+     */
     KeyValueIterator<Windowed<K>, V> fetch(@Nullable K keyFrom, @Nullable K keyTo, long timeFrom, long timeTo);
 
     @Override
@@ -53,7 +62,10 @@ public interface WindowStore<K, V> extends StateStore, ReadOnlyWindowStore<K, V>
         return fetch(keyFrom, keyTo, StoreTimes.ms(timeFrom, "timeFrom"), StoreTimes.ms(timeTo, "timeTo"));
     }
 
-    /** Returns the windows of a range of keys in the opposite order; times are in ms since the epoch. */
+    /**
+     * Returns the windows in a key range that start in an inclusive time range, in reverse order. Times are in ms since
+     * the epoch. A null key leaves that end of the key range open.
+     */
     default KeyValueIterator<Windowed<K>, V> backwardFetch(
             @Nullable K keyFrom, @Nullable K keyTo, long timeFrom, long timeTo) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
@@ -65,7 +77,7 @@ public interface WindowStore<K, V> extends StateStore, ReadOnlyWindowStore<K, V>
         return backwardFetch(keyFrom, keyTo, StoreTimes.ms(timeFrom, "timeFrom"), StoreTimes.ms(timeTo, "timeTo"));
     }
 
-    /** Returns the windows of all keys; times are in ms since the epoch. */
+    /** Returns the windows of all keys that start in an inclusive time range, given in ms since the epoch. */
     KeyValueIterator<Windowed<K>, V> fetchAll(long timeFrom, long timeTo);
 
     @Override
@@ -74,7 +86,10 @@ public interface WindowStore<K, V> extends StateStore, ReadOnlyWindowStore<K, V>
         return fetchAll(StoreTimes.ms(timeFrom, "timeFrom"), StoreTimes.ms(timeTo, "timeTo"));
     }
 
-    /** Returns the windows of all keys in the opposite order; times are in ms since the epoch. */
+    /**
+     * Returns the windows of all keys that start in an inclusive time range, in reverse order. Times are in ms since
+     * the epoch.
+     */
     default KeyValueIterator<Windowed<K>, V> backwardFetchAll(long timeFrom, long timeTo) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot walk backwards");
     }

@@ -36,7 +36,7 @@ public record WindowStoreSpec<K, V>(
         logConfig = loggingEnabled ? Map.copyOf(logConfig) : Map.of();
     }
 
-    /** Describes a store with a changelog and without caching. */
+    /** Creates a store specification that is named after the supplier, with logging enabled and caching disabled. */
     public static <K, V> WindowStoreSpec<K, V> of(
             WindowBytesStoreSupplier supplier,
             @Nullable Serde<K> keySerde,

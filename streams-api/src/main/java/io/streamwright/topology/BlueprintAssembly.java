@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Builds a {@link Blueprint}, resolving each node's connected stores and internal topics. Not thread-safe. */
+/**
+ * Builds a {@link Blueprint}, the validated form of a topology that tasks run, by resolving each node's connected
+ * stores and internal topics. Not thread-safe.
+ */
 final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
     private final Map<String, StoreBuilder<?>> stores;
     private final Map<String, Set<String>> storesOf;
@@ -21,19 +24,24 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
     private final Map<String, String> readOnlyKeepers;
     private final Map<String, CallSite> callSites;
 
-    /** The topics of each source without a pattern, collected while visiting the nodes. */
+    /**
+     * The topics that each source node reads, by node name, filled in as the nodes are visited. Sources that subscribe
+     * to a pattern are omitted.
+     */
     private final Map<String, List<TopicRef>> topicsRead = new HashMap<>();
 
     private final Set<TopicRef> topicsWritten = new HashSet<>();
 
     /**
-     * Creates an assembly from the contents of a {@link TopologyGraph}.
+     * Creates a builder of the runnable topology from the stores and topics that a {@link TopologyGraph} has collected.
      *
      * @param stores all stores, by name
      * @param storesOf the stores of each processor that has any, by the processor's name
      * @param repartitionTopics the internal topics, by name
-     * @param changelogSources the topic that a store is restored from instead of a changelog, by the store's name
-     * @param readOnlyKeepers the processor that a read-only store is restored through, by the store's name
+     * @param changelogSources the source topic that serves as a store's changelog, by the store's name
+     * @param readOnlyKeepers the processor that reprocesses the source topic to restore a read-only store, by the
+     *     store's name
+     * @param callSites the location in user code that created each node, by the node's name
      */
     BlueprintAssembly(
             Map<String, StoreBuilder<?>> stores,
@@ -51,12 +59,13 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
     }
 
     /**
-     * Builds and validates the blueprint.
+     * Builds and validates the runnable topology: its sub-topologies, stores, repartition topics and copartition
+     * groups.
      *
      * @param groups the nodes of each sub-topology, by id
      * @param globalKeepers the processors that update global stores
      * @param copartitionedSources groups of sources whose topics must have the same partition count
-     * @param contents DSL metadata, by store name
+     * @param contents the window definition and input sources of each DSL store, by store name
      */
     Blueprint assemble(
             List<List<TopologyNode>> groups,
@@ -137,7 +146,12 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
                 node.partitioner());
     }
 
-    /** Resolves any reference to a declared repartition topic to that internal topic. */
+    /**
+     * Returns the declared repartition topic with the same name as {@code topic}, or {@code topic} itself if it is a
+     * user's topic.
+     *
+     * @throws TopologyException if it is internal but was not declared
+     */
     private TopicRef resolved(TopicRef topic) {
         RepartitionTopic declared = repartitionTopics.get(topic.name());
         if (declared != null) {

@@ -36,7 +36,10 @@ public record CallSite(String call, String place) {
         });
     }
 
-    /** Returns the end of an error message about two calls that conflict. */
+    /**
+     * Returns an error message suffix that says where user code first added a node, store or topic, and where it added
+     * a conflicting one. Unknown locations are omitted.
+     */
     public static String ofConflict(Optional<CallSite> first, Optional<CallSite> second) {
         return first.map(site -> "; first added by " + site).orElse("")
                 + second.map(site -> "; added again by " + site).orElse("");
@@ -49,7 +52,10 @@ public record CallSite(String call, String place) {
                         && outermost.getClassLoader() == CallSite.class.getClassLoader());
     }
 
-    /** Names a DSL method by its public interface rather than its implementation class. */
+    /**
+     * Returns a stack frame's method as users know it, such as {@code KStream.groupByKey}: a DSL implementation class
+     * is replaced by its public interface.
+     */
     private static String nameOf(StackFrame call) {
         Class<?> type = call.getDeclaringClass();
         boolean hidden = type.getPackageName().equals("io.streamwright.dsl");

@@ -26,7 +26,10 @@ abstract sealed class DescribedNode implements TopologyDescription.Node {
         this.name = name;
     }
 
-    /** Sets the predecessors and successors, in print order. */
+    /**
+     * Sets the node's predecessors ({@code before}) and successors ({@code after}), in the order in which the topology
+     * description lists them.
+     */
     final void link(List<DescribedNode> before, List<DescribedNode> after) {
         predecessors.addAll(before);
         successors.addAll(after);
@@ -86,7 +89,10 @@ abstract sealed class DescribedNode implements TopologyDescription.Node {
                     : hashed(node.topics().stream().map(TopicRef::name).toList());
         }
 
-        /** Returns the names in a hash set: its order is the one printed. */
+        /**
+         * Copies the topic names into an unmodifiable {@code HashSet}, so that the topology description lists them in
+         * the same order as Kafka Streams.
+         */
         private static Set<String> hashed(List<String> names) {
             return Collections.unmodifiableSet(new HashSet<>(names));
         }
@@ -111,9 +117,10 @@ abstract sealed class DescribedNode implements TopologyDescription.Node {
         private final Set<String> stores;
 
         /**
-         * Describes a processor.
+         * Creates the description of a processor node.
          *
-         * @param stores the connected stores, in the order of a hash set they were added to one by one
+         * @param stores the names of the connected stores; must be a hash set that was filled one by one, so that they
+         *     print in the same order as in Kafka Streams
          */
         Processor(ProcessorNode node, Set<String> stores) {
             super(node.name());

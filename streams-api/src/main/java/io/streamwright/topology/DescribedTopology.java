@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The implementation of {@link TopologyDescription}. Both sets iterate in id order. */
+/**
+ * The result of {@code Topology.describe()}, implementing {@link TopologyDescription}. Sub-topologies and global stores
+ * iterate in id order.
+ */
 record DescribedTopology(
         Set<TopologyDescription.Subtopology> subtopologies, Set<TopologyDescription.GlobalStore> globalStores)
         implements TopologyDescription {

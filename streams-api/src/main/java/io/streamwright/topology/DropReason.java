@@ -2,11 +2,11 @@ package io.streamwright.topology;
 
 /** Why an operator dropped a record. */
 public enum DropReason {
-    /** Its window had closed, or it was older than the operator keeps state for. */
+    /** The record's window had closed, or the record was older than the operator's state retention. */
     LATE("to keep such records, raise the grace period or retention; to collect them, set late.records.topic"),
-    /** It lacked a key or value that the operator needs. */
+    /** The record had a null key or value where the operator needs one. */
     INCOMPLETE("filter such records out or complete them upstream"),
-    /** A newer update of the same row had replaced it. */
+    /** The record was an outdated table update: a newer update of the same key had already replaced it. */
     SUPERSEDED("no action is needed, because the newer update counts");
 
     private final String remedy;

@@ -6,10 +6,12 @@ package io.streamwright.topology;
  */
 public interface ExpiringStore {
     /**
-     * Keeps windows beyond the store's retention. Expired windows do not come back. A call replaces the holder's previous one, and the
-     * earliest time of all holders counts. Retained windows survive a restore, but the request does not: repeat it before the next write.
+     * Asks the store to keep the windows from {@code timeMs} onward, even past its retention period. Windows that have
+     * already expired do not come back. A call replaces the same operator's previous request, and the earliest time
+     * that any operator requested applies. Retained windows survive a restore, but the request does not: repeat it
+     * before the next write.
      *
-     * @param holder identifies the operator
+     * @param holder identifies the requesting operator
      * @param timeMs the earliest window start, or session end, to keep
      */
     void retainFrom(String holder, long timeMs);

@@ -16,13 +16,16 @@ import java.util.Set;
  * confined to one call of {@link #split}.
  */
 final class NodeGroups {
-    /** The union-find parent of each node. A root maps to itself. */
+    /**
+     * Each node's parent, by name, in the union-find structure that groups nodes into sub-topologies. A root maps to
+     * itself.
+     */
     private final Map<String, String> representative = new HashMap<>();
 
     private NodeGroups() {}
 
     /**
-     * Returns the groups by number, each with its nodes in the order given.
+     * Splits the nodes into sub-topologies, which are returned in id order, each with its nodes in the order given.
      *
      * @param nodes all nodes, parents before children
      * @param storesOf the stores of each processor that has any, by the processor's name

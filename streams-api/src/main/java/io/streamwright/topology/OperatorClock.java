@@ -5,28 +5,37 @@ package io.streamwright.topology;
  * task's transaction.
  *
  * <p>It is normally the highest timestamp that the operator has seen. It lags behind that while older records are still
- * in flight, and a watermark can advance it without a record. Used only on the task's worker thread.
+ * on their way, as through a repartition topic. It can also advance without a record, to the watermark: the event time
+ * up to which all upstream tasks have written. Used only on the task's worker thread.
  */
 public interface OperatorClock {
-    /** Stands for an unknown stream time, or for a key that has no value from {@link #setNote}. */
+    /**
+     * Means "no value": returned for a stream time that is not known yet, and for a name under which {@link #setNote}
+     * has stored no number.
+     */
     long NONE = -1;
 
     /** Returns the stream time, which never decreases. */
     long timeMs();
 
-    /** Notes the timestamp of a record, and returns the stream time. */
+    /**
+     * Advances the operator's stream time towards a record's timestamp, and returns the new stream time. It stays below
+     * the timestamp while older records are still expected.
+     */
     long observe(long timestamp);
 
     /**
-     * Returns whether the current transaction has room for another result that stream time has made due, such as a
-     * closed window; call it before each one. If not, the operator must stop emitting. The task then commits, and calls
-     * the listener passed to {@link OperatorNotes#clock} before processing more input.
+     * Returns whether the operator may emit one more time-triggered result, such as a closed window, in the current
+     * transaction, whose size is limited. Call it before each such result, and stop emitting if it returns false. The
+     * task then commits and, before processing more input, resumes the operator through the listener passed to {@link
+     * OperatorNotes#clock}.
      */
     boolean mayEmit();
 
     /**
-     * Returns the value stored with {@link #setNote}, or {@link #NONE}. Read it in {@code init}, because a commit keeps
-     * only the notes that were accessed.
+     * Returns the number that the operator saved under {@code key} with {@link #setNote}, possibly before a restart, or
+     * {@link #NONE}. Read it in the processor's {@code init}, because a commit discards the saved numbers that have
+     * been neither read nor set since then.
      */
     long note(String key);
 

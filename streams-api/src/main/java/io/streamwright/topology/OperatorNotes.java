@@ -15,28 +15,38 @@ public interface OperatorNotes {
     long NONE_CLOSED_MS = -1;
 
     /**
-     * Counts the current record as dropped, and writes it to the topic for late records if that applies.
+     * Counts the current record as dropped. A late record is also written to {@code late.records.topic}, if that is
+     * configured.
      *
-     * @return how many records the operator has dropped for this reason, if a warning is due; otherwise 0
+     * @param detail describes why this record was dropped
+     * @return how many records the operator has dropped for this reason, if the caller should log a warning now;
+     *     otherwise 0
      */
     long dropped(DropReason reason, String detail);
 
     /**
-     * Opens the operator's clock, in {@code init}. Operators that give the same name share one.
+     * Returns the clock that tracks this operator's stream time, creating it on first use. Call it in the processor's
+     * {@code init}. Operators that give the same name share a clock.
      *
      * @param name the name of the operator's store
      * @param observedMs the highest timestamp in that store
      * @param earliestResult maps a stream time to a lower bound for the timestamps of the results still to come
-     * @param listener emits the due results; called when time has advanced without a record, and after a pause
+     * @param listener emits the results that are due, such as closed windows; called when time has advanced without a
+     *     record, and to resume after {@code mayEmit()} returned false
      */
     OperatorClock clock(String name, long observedMs, LongUnaryOperator earliestResult, Runnable listener);
 
-    /** Returns the stream time of the upstream operator that opened an {@link OperatorClock} with the given name. */
+    /**
+     * Returns the stream time of an upstream operator, from its {@link OperatorClock}.
+     *
+     * @param clock the name of that operator's store, which identifies its clock
+     */
     long timeMs(String clock);
 
     /**
-     * Returns the highest timestamp of an input record that is not expected to have overtaken older ones. Behind a
-     * repartition it can be ahead of the task's stream time, which waits for a watermark.
+     * Returns the highest timestamp among the task's input records, leaving out those that may have arrived ahead of
+     * older records. Downstream of a repartition topic it can exceed the task's stream time, which advances only when
+     * all upstream tasks have reported their progress.
      */
     long inOrderTimeMs();
 
@@ -50,14 +60,18 @@ public interface OperatorNotes {
     void closed(String store, long closeMs);
 
     /**
-     * Schedules a record for delivery to this processor once an ancestor's current {@code forward} has reached all its
-     * children. Processors that wait for the same ancestor get their records upstream first.
+     * Defers a record: it is delivered to this processor once an upstream node's current {@code forward} call has
+     * reached all of that node's children. Processors that wait for the same node get their records upstream first.
      *
-     * @param ancestors node names, upstream first; the first one that is forwarding counts
+     * @param ancestors the names of the nodes to wait for, upstream first; the first one that is inside a {@code
+     *     forward} call is used
      * @return false if none of them is forwarding; the record is not delivered then
      */
     boolean afterForward(List<String> ancestors, Record<?, ?> record);
 
-    /** Returns any store of the task. Unlike a connected store, it does not appear in the processor's description. */
+    /**
+     * Returns the task's store with the given name, even if it is not connected to this processor. The topology
+     * description therefore need not list the store for this processor.
+     */
     StateStore taskStore(String name);
 }

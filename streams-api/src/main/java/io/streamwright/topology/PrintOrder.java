@@ -48,7 +48,10 @@ final class PrintOrder {
         return places.values().stream().sorted(MOST_PATHS_FIRST).toList();
     }
 
-    /** A node with its neighbours and path count. Not thread-safe. */
+    /**
+     * A topology node with its predecessors, successors and number of downstream paths, which determines its position
+     * in the printed topology description. Not thread-safe.
+     */
     static final class Place {
         private final TopologyNode node;
         private final TreeSet<Place> before = new TreeSet<>(MOST_PATHS_FIRST);
@@ -78,12 +81,12 @@ final class PrintOrder {
             return node;
         }
 
-        /** Returns the names of the nodes that forward to this one, as printed. */
+        /** Returns the names of the nodes that forward to this one, in the order of the topology description. */
         List<String> predecessors() {
             return before.stream().map(Place::name).toList();
         }
 
-        /** Returns the names of the nodes that this one forwards to, as printed. */
+        /** Returns the names of the nodes that this one forwards to, in the order of the topology description. */
         List<String> successors() {
             return after.stream().map(Place::name).toList();
         }

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * A node that runs a processor.
+ * A topology node that runs a processor.
  *
- * @param work creates the processor, once for each task and again whenever the task rewinds
+ * @param work creates the processor, once for each task and again whenever the task rolls back to its last commit
  * @param stores the names of the connected stores
  */
 public record ProcessorNode(String name, List<String> parents, Work work, Set<String> stores) implements TopologyNode {
@@ -25,21 +25,26 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
 
     /** The supplier of a node's processor, either regular or fixed-key. */
     public sealed interface Work {
-        /** Returns whether it is a DSL operator, whose effect on timestamps is known. */
+        /**
+         * Returns whether the processor is a DSL operator rather than user code, so that the engine knows which
+         * timestamps its output can have.
+         */
         boolean isBuiltIn();
     }
 
     /**
-     * A processor that may change keys.
+     * The supplier of a regular {@code Processor}, which may change record keys.
      *
      * @param supplier returns a new processor at each call
+     * @param isBuiltIn whether the processor is a DSL operator rather than user code
      */
     public record FreeKey(Supplier<? extends Processor<?, ?, ?, ?>> supplier, boolean isBuiltIn) implements Work {}
 
     /**
-     * A processor whose records keep their key.
+     * The supplier of a {@code FixedKeyProcessor}, which cannot change record keys.
      *
      * @param supplier returns a new processor at each call
+     * @param isBuiltIn whether the processor is a DSL operator rather than user code
      */
     public record FixedKey(Supplier<? extends FixedKeyProcessor<?, ?, ?>> supplier, boolean isBuiltIn)
             implements Work {}

@@ -7,7 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transactional buffer that holds stream records until they are due (KIP-923). A key may have multiple records.
+ * The transactional store in which a stream-table join buffers stream records until their grace period has passed
+ * (KIP-923). A key may have multiple records.
  *
  * <p>It also stores the operator's stream time, so that the same records are released after an abort or a crash. Used
  * only on the task's worker thread.
@@ -21,7 +22,11 @@ public interface RecordBuffer<K extends @Nullable Object, V> extends StateStore,
      */
     record Waited<K extends @Nullable Object, V>(Record<K, V> record, Optional<RecordMetadata> origin) {}
 
-    /** Adds a record, and advances stream time to its timestamp if that is later. */
+    /**
+     * Buffers a record, and advances stream time to its timestamp if that is later.
+     *
+     * @param origin the topic, partition and offset of the input record that it derives from, if any
+     */
     void put(Record<K, V> record, Optional<RecordMetadata> origin);
 
     /**

@@ -2,7 +2,10 @@ package io.streamwright.topology;
 
 import java.util.List;
 
-/** A timestamped store with a transactional index by timestamp. Used only on the task's worker thread. */
+/**
+ * A timestamped key-value store that can list its keys by timestamp, so that a table with a time to live can find its
+ * expired rows. The index is transactional. Used only on the task's worker thread.
+ */
 public interface RowsByTime<K> {
 
     /**

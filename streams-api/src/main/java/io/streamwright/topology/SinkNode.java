@@ -9,14 +9,14 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that writes to topics.
+ * A topology node that writes to topics.
  *
  * @param name the node's name
  * @param parents the nodes that forward to it
  * @param target which topic each record goes to
- * @param keySerializer null: the serializer of the configured default key serde
- * @param valueSerializer null: the serializer of the configured default value serde
- * @param partitioner null: by the hash of the serialized key, as Kafka's producer does
+ * @param keySerializer null to use the configured default key serde
+ * @param valueSerializer null to use the configured default value serde
+ * @param partitioner null to partition by the hash of the serialized key, as Kafka's producer does
  */
 public record SinkNode(
         String name,

@@ -4,10 +4,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * DSL metadata about a store's contents that the store builder does not expose.
+ * Describes what a DSL store holds, beyond what its store builder exposes, so that incompatible topology changes can be
+ * detected at startup.
  *
- * @param windows the window definition of an aggregation. Deployments are compared by this text, so its wording must
- *     not change
+ * @param windows the window definition of an aggregation. It is compared with the text that the previously deployed
+ *     version recorded, so its wording must not change
  * @param tableTopic the source topic, if the store holds the table of that topic
  * @param keyedSources the source nodes whose records the store combines by key, if it aggregates a stream
  */

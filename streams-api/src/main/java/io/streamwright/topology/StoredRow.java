@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the table's values
  */
 public interface StoredRow<K, V> {
-    /** Returns a map key that is equal for the rows of one store that have the same serialized key. */
+    /**
+     * Returns an object that identifies the row's key, for use as a hash map key. Two rows of one store have equal ids
+     * if their serialized keys are equal.
+     */
     Object id();
 
     /** Deserializes the key. */
@@ -30,7 +33,11 @@ public interface StoredRow<K, V> {
         return ValueAndTimestamp.getValueOrNull(read());
     }
 
-    /** For a row written to a versioned store, returns the result of {@link VersionedKeyValueStore#put}. */
+    /**
+     * For a row written to a versioned store, returns the timestamp of the key's next version, as {@link
+     * VersionedKeyValueStore#put} does: -1 if this is the latest, or {@code Long.MIN_VALUE} if the write was too old
+     * and ignored. Returns -1 for other rows.
+     */
     default long validToMs() {
         return VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
     }

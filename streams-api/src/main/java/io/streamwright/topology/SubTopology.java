@@ -25,7 +25,10 @@ public record SubTopology(int id, List<TopologyNode> nodes, Set<String> stores, 
         return site == null ? node : node + " (" + site + ")";
     }
 
-    /** Returns a copy reduced to the given store-updating processor and its source. */
+    /**
+     * Returns a copy that contains only the named processor and its parent source, for restoring a store by
+     * reprocessing the source topic.
+     */
     public SubTopology keeping(String processor) {
         List<TopologyNode> kept = nodes.stream()
                 .filter(node -> node.name().equals(processor))

@@ -4,7 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives table operators access to a store's serialized rows. Window and session stores have {@code Windowed} keys. */
 public interface TableStore<K, V> {
-    /** Returns the current row of a key, which may not {@linkplain StoredRow#exists exist}. */
+    /**
+     * Returns a key's current entry in serialized form. For an absent key, it returns a row whose {@link
+     * StoredRow#exists} is false.
+     */
     StoredRow<K, V> row(K key);
 
     /**

@@ -7,7 +7,7 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transactional buffer that holds the latest table update for each key until it is due.
+ * The transactional store in which {@code KTable.suppress} buffers the latest update of each key until it is emitted.
  *
  * <p>It also stores the operator's stream time, so that the same updates are emitted after an abort or a crash. Used
  * only on the task's worker thread.
@@ -34,7 +34,7 @@ public interface TimeOrderedBuffer<K extends @Nullable Object, V> extends StateS
             Optional<RecordMetadata> origin) {}
 
     /**
-     * A row with a buffered update.
+     * The value that downstream operators currently see for a key whose latest update is still suppressed.
      *
      * @param forwarded the last emitted value; null if there is none or it was a tombstone
      */
@@ -44,13 +44,16 @@ public interface TimeOrderedBuffer<K extends @Nullable Object, V> extends StateS
     void advance(long streamTimeMs);
 
     /**
-     * Adds an update. If it replaces a buffered update of the same key, it inherits that update's buffer time.
+     * Buffers a table update. If it replaces a buffered update of the same key, it keeps that update's {@code timeMs}.
      *
-     * @param timeMs the buffer time, by which updates are ordered
+     * @param timeMs the time that orders updates for emission, earliest first
      */
     void put(long timeMs, Update<K, V> update);
 
-    /** Returns the row of a key that has a buffered update, or null if it has none. */
+    /**
+     * Returns a holder of the value last emitted for a key that has a suppressed update in the buffer, or null if the
+     * key has none.
+     */
     @Nullable
     Waiting<V> waiting(K key);
 

@@ -34,16 +34,25 @@ public final class TopologyGraph {
 
     private final Map<String, StoreBuilder<?>> stores = new LinkedHashMap<>();
 
-    /** The stores of each processor that has any. Hash sets: their order is the one that descriptions print. */
+    /**
+     * The names of the stores connected to each processor that has any, by processor name. The values are hash sets, so
+     * that topology descriptions list the stores in the same order as Kafka Streams.
+     */
     private final Map<String, Set<String>> storesOf = new LinkedHashMap<>();
 
-    /** Additional parents of each sink, which the topology description omits. */
+    /**
+     * The processors that forward to a sink at run time but are not listed as its parents in {@code
+     * Topology.describe()}, by sink name. Omitting them keeps descriptions equal to those of Kafka Streams.
+     */
     private final Map<String, Set<String>> unshownParents = new LinkedHashMap<>();
 
     /** The processor that updates each global store, by store name. Its only parent is the store's source. */
     private final Map<String, String> globalKeepers = new LinkedHashMap<>();
 
-    /** The processor that each read-only store or optimized source table is restored through, by the store's name. */
+    /**
+     * The processor that reprocesses the source topic to restore each read-only store or optimized source table, by
+     * store name.
+     */
     private final Map<String, String> readOnlyKeepers = new LinkedHashMap<>();
 
     private final Map<String, RepartitionTopic> repartitionTopics = new LinkedHashMap<>();
@@ -146,7 +155,12 @@ public final class TopologyGraph {
         }
     }
 
-    /** Overrides the call sites of nodes, by name, for nodes that were added later than the user declared them. */
+    /**
+     * Overrides the locations in user code that error messages give for nodes. The DSL needs this because it adds nodes
+     * in {@code build()}, later than the user declared them.
+     *
+     * @param known the call that declared each node, by node name
+     */
     public void callSites(Map<String, CallSite> known) {
         callSites.putAll(known);
     }
@@ -194,8 +208,12 @@ public final class TopologyGraph {
     }
 
     /**
-     * Adds a processor whose records keep their key; otherwise as
-     * {@link #addProcessor(String, ProcessorSupplier, List)}.
+     * Adds a processor that cannot change record keys, adds the stores that its supplier provides, and connects them to
+     * it.
+     *
+     * @throws TopologyException if its name is taken, if its parents are missing, unknown, or sinks, or if one of its
+     *     stores has the name of a different one
+     * @throws IllegalArgumentException if the supplier returns the same processor twice
      */
     public void addFixedKeyProcessor(String name, FixedKeyProcessorSupplier<?, ?, ?> supplier, List<String> parents) {
         requireNonNull(supplier, "processor supplier cannot be null");
@@ -335,7 +353,8 @@ public final class TopologyGraph {
      * Adds a store and connects it to processors. The same builder may be added again.
      *
      * @param processors the processors that may use it; may be empty, and more may be connected later
-     * @throws TopologyException if a different builder with that name was added, or as {@link #connect}
+     * @throws TopologyException if a different builder or a global store has that name, or one of {@code processors} is
+     *     unknown or is a source or sink
      */
     public void addStore(StoreBuilder<?> builder, Collection<String> processors) {
         String name = checkStoreName(builder);
@@ -431,7 +450,10 @@ public final class TopologyGraph {
         copartitionedSources.add(Set.copyOf(sources));
     }
 
-    /** Records DSL metadata about a store's contents. */
+    /**
+     * Records a DSL store's window definition and input sources, so that incompatible topology changes can be detected
+     * at startup.
+     */
     public void describeStore(String store, StoreContent content) {
         storeContents.put(store, content);
     }
@@ -444,8 +466,8 @@ public final class TopologyGraph {
     }
 
     /**
-     * Restores a store through its processor and that processor's source. The raw records of a source topic would
-     * bypass the deserializers, the exception handler and the timestamp extractor.
+     * Declares that a store is restored by reprocessing its source topic with the given processor. Copying the topic's
+     * raw records into the store would bypass the deserializers, the exception handler and the timestamp extractor.
      */
     public void restoreThrough(String store, String processor) {
         readOnlyKeepers.put(store, processor);
@@ -463,7 +485,10 @@ public final class TopologyGraph {
                         groups(nodesToRun()), Set.copyOf(globalKeepers.values()), copartitionedSources, storeContents);
     }
 
-    /** Records which names the DSL generated. */
+    /**
+     * Records the node and store names that the DSL generated because the user gave none, for {@code
+     * ensure.explicit.internal.resource.naming}.
+     */
     public void generatedNames(GeneratedNames names) {
         generatedNames = names;
     }

@@ -4,6 +4,9 @@ import io.streamwright.kstream.Windowed;
 
 /** The order in which a window or session store returns the rows of all keys in a time range. */
 public interface WindowScanOrder<K> {
-    /** Returns whether a scan reaches one row before another. Neither has to exist. */
+    /**
+     * Returns whether the store's iterator over all keys in a time range would return {@code one} before {@code other}.
+     * Neither has to be in the store.
+     */
     boolean scansBefore(Windowed<K> one, Windowed<K> other);
 }

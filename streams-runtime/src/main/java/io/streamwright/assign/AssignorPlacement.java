@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Computes the target assignment with a {@link TaskAssignor} (KIP-924). Thread-safe: calls are serialized. */
+/**
+ * Decides which instance should run each active and standby task, by calling a {@link TaskAssignor} (KIP-924).
+ * Thread-safe: calls are serialized.
+ */
 public final class AssignorPlacement implements TaskPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(AssignorPlacement.class);
 
@@ -43,10 +46,11 @@ public final class AssignorPlacement implements TaskPlacement {
     private SortedMap<TaskId, TaskInfo> tasks = new TreeMap<>();
 
     /**
-     * Creates an adapter for a configured assignor.
+     * Creates an adapter that assigns tasks to group members with an already configured {@code assignor}.
      *
      * @param describer supplies the application's current tasks
-     * @param ends looks up changelog end offsets; skipped if the only instance reports no inactive state
+     * @param ends looks up changelog end offsets to compute task lags; not called if the group has one instance, and it
+     *     has local state only for its active tasks
      */
     public AssignorPlacement(
             TaskAssignor assignor, AssignmentConfigs configs, Supplier<Map<TaskId, TaskInfo>> describer, Ends ends) {
@@ -83,8 +87,10 @@ public final class AssignorPlacement implements TaskPlacement {
     }
 
     /**
-     * Runs the assignor and reports the validation result back to it.
+     * Runs the task assignor, reports the validation result to its {@code onAssignmentComputed}, and returns each
+     * member's tasks.
      *
+     * @param members the subscription data of each group member, by member id
      * @throws TaskAssignmentException if the assignor throws or its assignment is invalid
      */
     @Override
@@ -122,7 +128,10 @@ public final class AssignorPlacement implements TaskPlacement {
         return new Placement(active, standby, result.followUp());
     }
 
-    /** Returns the sum of the changelog end offsets of each logged task; empty if the lookup fails. */
+    /**
+     * Returns the sum of the changelog end offsets of each task that has changelogs, for computing task lags; empty if
+     * the lookup fails.
+     */
     private Map<TaskId, Long> endsOfTasks() {
         Set<TopicPartition> changelogs = new HashSet<>();
         Set<TopicPartition> sources = new HashSet<>();
@@ -169,7 +178,10 @@ public final class AssignorPlacement implements TaskPlacement {
                 lags);
     }
 
-    /** Every member reads every topic. */
+    /**
+     * Returns a consumer subscription for each member id, to pass to {@code TaskAssignor.onAssignmentComputed}. Every
+     * member subscribes to all input topics.
+     */
     private Map<String, Subscription> subscriptions(Set<String> members) {
         List<String> topics = inputs(tasks.keySet()).stream()
                 .map(TopicPartition::topic)

@@ -68,7 +68,11 @@ final class DescribedApplication implements ApplicationState {
         return tasks;
     }
 
-    /** One instance. Its lags are null unless the assignor requested them. */
+    /**
+     * The task assignor's view of one application instance.
+     *
+     * @param knownLags the changelog lag of each task on the instance; null unless the assignor requested lags
+     */
     private record DescribedProcess(
             ProcessDescription description, @Nullable Map<TaskId, Long> knownLags) implements KafkaStreamsState {
 

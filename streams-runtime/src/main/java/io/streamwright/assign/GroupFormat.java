@@ -26,8 +26,9 @@ import org.apache.kafka.common.errors.SerializationException;
  */
 public final class GroupFormat {
     /**
-     * Version 2 adds the topology fingerprint to both messages, and matched topics and a rejection reason to
-     * assignments.
+     * The format version written at the start of subscription and assignment data. Version 2 adds a hash of the
+     * topology to both. To assignments it also adds the topics that match source patterns, and the reason for rejecting
+     * a member.
      */
     private static final short VERSION = 2;
 
@@ -89,9 +90,10 @@ public final class GroupFormat {
     }
 
     /**
-     * Serializes a member's assignment.
+     * Serializes the assignment that the group leader sends to one member.
      *
-     * @param fingerprint the topology fingerprint that the member reported
+     * @param fingerprint the topology hash from that member's subscription, by which it can tell that the assignment is
+     *     for its topology
      */
     public static byte[] write(MemberAssignment part, String fingerprint) {
         return written(out -> {
@@ -111,10 +113,11 @@ public final class GroupFormat {
     }
 
     /**
-     * Deserializes an assignment.
+     * Deserializes the assignment that this member received from the group leader.
      *
-     * @param fingerprint this instance's topology fingerprint
-     * @return empty if it was computed for another topology, as when a restarted static member gets its old assignment
+     * @param fingerprint the hash of this instance's topology
+     * @return empty if the assignment was computed for another topology, as when a restarted static member gets its old
+     *     assignment
      * @throws SerializationException if it is malformed
      */
     public static Optional<MemberAssignment> readPart(byte[] bytes, String fingerprint) {

@@ -38,10 +38,12 @@ public final class GroupLeader {
     private final String fingerprint;
 
     /**
-     * Creates a leader.
+     * Creates the assignment logic that this instance runs when it is the group leader.
      *
-     * @param matching supplies the topics that matched the source patterns when the target assignment was computed
-     * @param fingerprint this instance's topology fingerprint; see {@link TopologyAgreement}
+     * @param placement decides which member should run each task
+     * @param matching supplies the topics that matched the source patterns when {@code placement} last ran
+     * @param fingerprint the hash of this instance's topology, with which {@link TopologyAgreement} detects
+     *     incompatible members
      */
     public GroupLeader(TaskPlacement placement, Supplier<Set<String>> matching, Clock clock, String fingerprint) {
         this.placement = placement;
@@ -50,7 +52,10 @@ public final class GroupLeader {
         this.fingerprint = fingerprint;
     }
 
-    /** Returns this instance's topology fingerprint. */
+    /**
+     * Returns the hash of this instance's sub-topologies' input topics and stores, which is used to detect group
+     * members with an incompatible topology.
+     */
     public String fingerprint() {
         return fingerprint;
     }
@@ -135,7 +140,12 @@ public final class GroupLeader {
         return parts;
     }
 
-    /** Infers the reason for the rebalance from the subscriptions, for logging. */
+    /**
+     * Infers the reason for the rebalance from the members' subscriptions, for logging.
+     *
+     * @param placed the newly computed assignment
+     * @param held the tasks that any member still has open
+     */
     static String reason(Map<String, MemberState> members, Placement placed, Set<TaskId> held) {
         Set<String> come = new TreeSet<>();
         Set<TaskId> free = new TreeSet<>();
@@ -165,7 +175,11 @@ public final class GroupLeader {
         return byHost;
     }
 
-    /** Schedules the follow-up rebalance on members with standbys, which can request it early once caught up. */
+    /**
+     * Returns the delay after which members should request the assignor's follow-up rebalance, by member id; empty if
+     * it wants none. Members with standbys are chosen, because they can request it early once caught up; without any,
+     * the first member is.
+     */
     private Map<String, Duration> nextRebalances(Placement placed, Map<String, Set<TaskId>> standby) {
         if (placed.askAgain().isEmpty()) {
             return Map.of();
@@ -185,7 +199,10 @@ public final class GroupLeader {
         return nextRebalances;
     }
 
-    /** Returns the current owner of each task. Of two claims, the one from the later generation wins. */
+    /**
+     * Returns the id of the member that currently has each active task open. If two members report the same task, the
+     * one from the later group generation wins.
+     */
     private static Map<TaskId, String> holders(Map<String, MemberState> members) {
         Map<TaskId, String> holders = new HashMap<>();
         members.entrySet().stream()

@@ -4,13 +4,15 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Describes one instance of an application.
+ * Describes one instance of an application for task assignment.
  *
- * @param workers the number of worker threads, at least one
+ * @param process the process id
+ * @param workers the number of stream threads, at least one
  * @param host {@code application.server} as {@code host:port}; empty if not set
  * @param rack {@code client.rack}; empty if not set
  * @param tags the {@code client.tag.} settings
- * @param fingerprint the topology fingerprint (see {@link TopologyAgreement}); empty if not reported
+ * @param fingerprint the hash of its topology, with which {@link TopologyAgreement} detects incompatible instances;
+ *     empty if not reported
  */
 public record Instance(
         UUID process, int workers, String host, String rack, Map<String, String> tags, String fingerprint) {
@@ -25,7 +27,10 @@ public record Instance(
         return new Instance(process, newWorkers, host, rack, tags, fingerprint);
     }
 
-    /** Creates an instance without a topology fingerprint. */
+    /**
+     * Describes an instance that reports no hash of its topology, so that the group leader does not check its
+     * compatibility.
+     */
     Instance(UUID process, int workers, String host, String rack, Map<String, String> tags) {
         this(process, workers, host, rack, tags, "");
     }

@@ -20,10 +20,16 @@ import org.apache.kafka.common.config.TopicConfig;
  * @param extraRetentionMs how much longer a changelog keeps windows and sessions than its store
  */
 public record InternalTopicSettings(Map<String, String> common, long extraRetentionMs) {
-    /** Brokers free purged records by whole segments. */
+    /**
+     * The default {@code segment.bytes} of repartition topics. It is small because brokers free the space of purged
+     * records only by whole segments.
+     */
     private static final int REPARTITION_SEGMENT_BYTES = 50 * 1024 * 1024;
 
-    /** Allows for the difference between stream time and the brokers' clocks. */
+    /**
+     * The margin added to a versioned store's history retention to get its changelog's {@code min.compaction.lag.ms}.
+     * It allows for the difference between stream time and the brokers' clocks.
+     */
     private static final long EXTRA_COMPACTION_LAG_MS = Duration.ofDays(1).toMillis();
 
     private static final String UNLIMITED = "-1";

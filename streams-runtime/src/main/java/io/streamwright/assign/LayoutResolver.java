@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Derives tasks and internal topics from a topology and the existing topics, reporting mismatches before any record is
- * read.
+ * Derives an application's tasks and internal topics from its topology and the partition counts of existing topics.
+ * Missing source topics and conflicting partition counts are reported before any record is read.
  */
 public final class LayoutResolver {
     private static final String HOW_TO_CREATE =

@@ -35,7 +35,11 @@ public record MemberAssignment(
         matching = Set.copyOf(matching);
     }
 
-    /** Returns an assignment that rejects the instance. */
+    /**
+     * Returns an empty assignment that tells the instance to shut down because the group leader has rejected it.
+     *
+     * @param refusal the reason, for the instance's error message
+     */
     static MemberAssignment refused(String refusal) {
         return new MemberAssignment(Set.of(), Set.of(), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), refusal);
     }

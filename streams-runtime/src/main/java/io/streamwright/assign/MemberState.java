@@ -7,9 +7,10 @@ import java.util.Set;
 /**
  * The subscription data that an instance sends to the leader in a rebalance.
  *
- * @param generation the generation of its last assignment; -1 if it has none or has lost it
- * @param held its open, opening and closing tasks, which no other instance may get yet
- * @param positions the sum of the changelog positions of each task that has local state but is not active here
+ * @param generation the group generation of its last assignment; -1 if it has none or has lost it
+ * @param held its active tasks, including those being opened or closed, which no other instance may get yet
+ * @param positions for each task that has local state but is not active here, the sum of the changelog offsets that its
+ *     stores have reached
  * @param stop the reason if it requests a shutdown of all instances; otherwise empty
  */
 public record MemberState(

@@ -6,9 +6,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Decides whether a running application can follow a change in the partitions of its inputs. */
+/** Decides whether an application can keep running after the partition count of an input topic has changed. */
 public final class PartitionChanges {
-    /** What to do when an input of a store has been given more partitions, which Kafka cannot undo. */
+    /**
+     * The advice that error messages give when partitions were added to an input topic of a stateful sub-topology,
+     * which Kafka cannot undo.
+     */
     public static final String REMEDY =
             "Stop all instances and reset the application, or use a new application.id. Existing records"
                     + " stay in their old partitions, so add repartition() before the stateful operator if they are processed again";
@@ -16,8 +19,10 @@ public final class PartitionChanges {
     private PartitionChanges() {}
 
     /**
-     * Checks that only the inputs of stateless sub-topologies have changed.
+     * Checks that no input topic of a stateful sub-topology or global store has changed its partition count.
      *
+     * @param running the tasks and input partitions that the application currently runs with
+     * @param now the latest topic metadata
      * @throws TopologyException naming the topic and the stores that depend on it
      */
     public static void requireSafe(TaskLayout running, TopicCatalog now) {

@@ -23,8 +23,9 @@ import java.util.stream.Stream;
 /**
  * Resolves the partition count of each topic of a topology. Not thread-safe.
  *
- * <p>By default a repartition topic gets the count of the largest input of the sub-topologies that write it.
- * Co-partitioned topics get the count that one of them fixes, or else their largest.
+ * <p>By default a repartition topic gets the highest partition count among the inputs of the sub-topologies that write
+ * it. In a co-partition group it gets the count of a source topic or explicitly sized topic in the group, or else the
+ * group's highest count.
  */
 final class PartitionCounts {
     private final Blueprint blueprint;
@@ -77,7 +78,8 @@ final class PartitionCounts {
     }
 
     /**
-     * Resolves the topics whose writers have known inputs, and returns whether there were any.
+     * Derives the partition count of each unresolved repartition topic from the inputs of the sub-topologies that write
+     * it, where those counts are known. Returns whether any topic was resolved.
      *
      * @param input returns the largest input partition count of a sub-topology, if known
      */

@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The target assignment of active and standby tasks, by member id.
+ * The active and standby tasks that the assignor chose for each group member, by member id. A task that moves is handed
+ * over only after its previous instance has closed it.
  *
  * @param askAgain the time of a follow-up rebalance, if one is needed
  */

@@ -14,15 +14,21 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The topics whose partitions determine an application's tasks. Immutable. */
+/**
+ * The source topics, source patterns and internal topics of an application, whose partition counts determine its tasks.
+ * Immutable.
+ */
 public final class Subscription {
     /**
-     * The suffix of the topic that records an application's deployed stores. Reset tools, including Kafka's, treat it
-     * as an internal topic.
+     * The name suffix of the topic in which an application records its stores, to detect incompatible topology changes
+     * at the next start. Reset tools, including Kafka's, treat it as an internal topic.
      */
     public static final String DEPLOYMENT_TOPIC_SUFFIX = "-streamwright-deployment-changelog";
 
-    /** Begins the names of the library's other topics, such as the positions of topic writers. */
+    /**
+     * The name prefix of Streamwright's own topics, such as those in which a {@code TopicWriter} saves its progress.
+     * Source patterns never match them.
+     */
     private static final String RESERVED_PREFIX = "__streamwright-";
 
     private final Set<String> namedTopics = new LinkedHashSet<>();
@@ -64,7 +70,11 @@ public final class Subscription {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns all input and internal topics, given those that match a pattern. */
+    /**
+     * Returns the names of all the application's source, repartition and changelog topics.
+     *
+     * @param matching the topics that currently match a source pattern, which are included in the result
+     */
     public Set<String> topicsWith(Set<String> matching) {
         return ImmutableSet.copyOf(Iterables.concat(namedTopics, matching, internalTopics));
     }

@@ -194,14 +194,14 @@ public final class TaskDistribution {
     }
 
     /**
-     * Returns the error code for {@link TaskAssignor#onAssignmentComputed}. An unassigned task has no code and gives
-     * {@code NONE}, although {@link #shares()} rejects it.
+     * Returns the validation error to pass to {@link TaskAssignor#onAssignmentComputed}. It is {@code NONE} if the only
+     * defect is an unassigned task, for which there is no error code, although such an assignment is still rejected.
      */
     public AssignmentError error() {
         return error;
     }
 
-    /** Returns whether the assignment is valid and complete. */
+    /** Returns whether the assignment passed validation and makes every task active on some process. */
     public boolean isComplete() {
         return fault.isEmpty();
     }
@@ -216,7 +216,7 @@ public final class TaskDistribution {
         return shares;
     }
 
-    /** Throws {@link TaskAssignmentException} unless {@link #isComplete} holds. */
+    /** Throws {@link TaskAssignmentException} if the assignment is invalid or leaves a task unassigned. */
     public void requireComplete() {
         fault.ifPresent(message -> {
             throw new TaskAssignmentException(message);

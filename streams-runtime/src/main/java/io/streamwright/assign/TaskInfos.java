@@ -19,8 +19,9 @@ public final class TaskInfos {
     private TaskInfos() {}
 
     /**
-     * Describes the given tasks.
+     * Returns the stores, source partitions and changelog partitions of each given task, as input for a task assignor.
      *
+     * @param blueprint the application's topology
      * @param racks returns the racks of a partition's replicas, if known
      */
     public static Map<TaskId, TaskInfo> of(
@@ -46,7 +47,10 @@ public final class TaskInfos {
         return infos;
     }
 
-    /** A source that serves as changelog may have fewer partitions than there are tasks. */
+    /**
+     * Returns the changelog partitions of a task's stores. A source topic that serves as a changelog is included only
+     * if the task reads it, because it may have fewer partitions than there are tasks.
+     */
     private static Set<TopicPartition> changelogs(Blueprint blueprint, String applicationId, TaskSpec task) {
         Set<TopicPartition> changelogs = new LinkedHashSet<>();
         for (String name : task.subTopology().stores()) {

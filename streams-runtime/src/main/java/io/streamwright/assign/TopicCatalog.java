@@ -3,7 +3,7 @@ package io.streamwright.assign;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** The topics that exist on the log. Thread-safe. */
+/** Provides the names and partition counts of the existing topics. Thread-safe. */
 public interface TopicCatalog {
 
     /** Returns the names of all topics. */

@@ -21,7 +21,10 @@ import java.util.TreeSet;
 public final class TopologyAgreement {
     private TopologyAgreement() {}
 
-    /** Returns a fingerprint of the inputs and stores of each sub-topology. */
+    /**
+     * Returns a hash of the input topics and stores of each sub-topology. The group leader compares these hashes to
+     * detect instances with an incompatible topology.
+     */
     public static String markOf(Blueprint blueprint) {
         StringBuilder tasks = new StringBuilder();
         blueprint.subTopologies().stream()
@@ -55,10 +58,11 @@ public final class TopologyAgreement {
     }
 
     /**
-     * Returns the members whose fingerprint differs from the group's. The member with the latest generation defines it,
-     * and the leader wins ties. Older versions report no fingerprint and are accepted.
+     * Returns the ids of the members whose topology hash differs from the group's. The group's hash is that of the
+     * member with the latest generation, or the leader's in a tie. Members of older versions report no hash and are
+     * accepted.
      *
-     * @param own the leader's fingerprint
+     * @param own the leader's topology hash
      */
     static Set<String> incompatible(Map<String, MemberState> members, String own) {
         String shared = members.values().stream()

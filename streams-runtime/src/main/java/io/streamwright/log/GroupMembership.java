@@ -13,17 +13,18 @@ public interface GroupMembership extends AutoCloseable {
     int generation();
 
     /**
-     * Requests a rebalance, which is asynchronous unless the log allows only one member. Has no effect after the member
-     * has left.
+     * Requests a rebalance of the group. It runs asynchronously on Kafka, and within this call on the embedded log,
+     * whose groups have one member. Has no effect after the member has left.
      */
     default void requestRound() {
         // a member that shares no work has nothing to rebalance
     }
 
     /**
-     * Confirms that this member is still in the group. Call it before reopening a transactional id, so that an expelled
-     * member cannot fence the new owner. Returns if the member has an assignment from a later generation than the given
-     * one; otherwise requests a rebalance.
+     * Confirms that this member is still in the group. Call it before initializing a producer for a task's
+     * transactional id again, so that an expelled member cannot fence the instance that now runs the task. Returns
+     * normally if the member has an assignment from a generation after {@code usedGeneration}; otherwise requests a
+     * rebalance.
      *
      * @param usedGeneration the generation in which the caller was assigned the transactional id
      * @throws org.apache.kafka.common.errors.TimeoutException if the rebalance has not completed yet; retry

@@ -46,7 +46,7 @@ public interface GroupParticipant {
     void lost();
 
     /**
-     * Called when the log denies the member access that it had before, for example because an ACL was removed.
+     * Called when the broker denies the group member access that it had before, for example because an ACL was removed.
      *
      * @param cause describes the missing permission
      * @return true to retry; false to end the membership, in which case this method must have handled the failure

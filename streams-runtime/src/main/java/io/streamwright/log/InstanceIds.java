@@ -15,10 +15,12 @@ import org.apache.kafka.common.Uuid;
 public record InstanceIds(Optional<Uuid> admin, Map<String, Uuid> consumers, Map<String, Uuid> producers)
         implements ClientInstanceIds {
 
-    /** For a log whose clients push no metrics. */
+    /**
+     * The empty set of client instance ids, for the embedded log or any other whose clients push no metrics to brokers.
+     */
     static final InstanceIds NONE = new InstanceIds(Optional.empty(), Map.of(), Map.of());
 
-    /** Copies the maps. */
+    /** Creates a snapshot with immutable copies of the consumer and producer ids. */
     public InstanceIds {
         consumers = Map.copyOf(consumers);
         producers = Map.copyOf(producers);

@@ -17,12 +17,13 @@ public interface LogClient extends AutoCloseable {
     /** Returns the admin interface for topics and offsets. */
     LogTopics topics();
 
-    /** Opens a reader with no partitions assigned. */
+    /** Opens a read-committed consumer with no partitions assigned. */
     LogReader openReader(ReaderOptions options);
 
     /**
-     * Opens a writer for a transactional id. Fences the id's previous writer, commits or aborts its last transaction
-     * and waits until the outcome is visible. Blocks for at most {@link WriterOptions#openTimeout()}.
+     * Opens a transactional producer. Like {@code initTransactions()}, it fences the previous producer with the same
+     * transactional id and commits or aborts its last transaction. It then waits until the outcome is visible to
+     * consumers. Blocks for at most {@link WriterOptions#openTimeout()}.
      *
      * @throws org.apache.kafka.common.errors.TimeoutException if the previous transaction is still completing; only the
      *     fencing took effect, so retry
@@ -40,18 +41,26 @@ public interface LogClient extends AutoCloseable {
      */
     GroupMembership join(MemberOptions options);
 
-    /** Like {@link #join(MemberOptions)}, for a dynamic member without topics. */
+    /**
+     * Joins a consumer group as a dynamic member that subscribes to no topics. This starts a new generation, and offset
+     * commits from older ones are rejected.
+     *
+     * @throws org.apache.kafka.common.errors.GroupMaxSizeReachedException if the group has a live member and the log
+     *     allows only one
+     */
     default GroupMembership join(String groupId) {
         return join(MemberOptions.of(groupId));
     }
 
     /**
-     * Joins a group whose members share work. On a log that allows only one member, that member is assigned everything
-     * before this method returns. Otherwise rebalances can happen at any time, even during this call.
+     * Joins a consumer group and takes part in its rebalances. On a log that allows only one member, such as the
+     * embedded log, that member is assigned everything before this method returns. Otherwise rebalances can happen at
+     * any time, even during this call.
      *
      * @param options the group and the member's identity
      * @param participant this member's rebalance callbacks
-     * @throws org.apache.kafka.common.errors.GroupMaxSizeReachedException as for {@link #join(MemberOptions)}
+     * @throws org.apache.kafka.common.errors.GroupMaxSizeReachedException if the group has a live member and the log
+     *     allows only one
      */
     default GroupMembership join(MemberOptions options, GroupParticipant participant) {
         SingleMemberRebalances alone = new SingleMemberRebalances(join(options), participant);
@@ -65,8 +74,9 @@ public interface LogClient extends AutoCloseable {
     }
 
     /**
-     * Returns the client for records that the engine keeps about the application itself. A wrapper that injects faults into processing
-     * returns the client that it wraps. The caller does not close it.
+     * Returns the client with which the engine reads and writes its own metadata about the application, such as the
+     * list of its stores. This is normally the same client; a fault-injecting wrapper returns the client that it wraps,
+     * so that the faults affect only processing. The caller does not close it.
      */
     default LogClient forBookkeeping() {
         return this;
@@ -78,8 +88,8 @@ public interface LogClient extends AutoCloseable {
     }
 
     /**
-     * Returns the executor on which event loops make blocking calls to this log. It uses separate threads, or the
-     * calling thread if the log responds immediately.
+     * Returns the executor for blocking calls to this client, so that they do not stall a stream thread or another
+     * event loop. It uses separate threads, or the calling thread if calls return immediately.
      */
     default Executor blockingCalls() {
         return Runnable::run;

@@ -17,7 +17,10 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 public final class LogErrors {
     private LogErrors() {}
 
-    /** Creates an abortable error with a cause, for which older clients have no constructor. */
+    /**
+     * Creates a {@code TransactionAbortableException} with a cause, for which older kafka-clients versions have no
+     * constructor.
+     */
     public static TransactionAbortableException abortable(String message, Throwable cause) {
         var error = new TransactionAbortableException(message);
         error.initCause(cause);
@@ -34,7 +37,10 @@ public final class LogErrors {
                 || error instanceof InvalidPidMappingException;
     }
 
-    /** Returns whether ACLs, a policy or settings forbid the call. Older clients have no common superclass for these. */
+    /**
+     * Returns whether the error means that a request was rejected because of ACLs, a broker policy, or an invalid topic
+     * name or setting. Older kafka-clients versions have no common superclass for these errors.
+     */
     public static boolean isDenied(Throwable error) {
         return error instanceof AuthorizationException
                 || error instanceof InvalidReplicationFactorException

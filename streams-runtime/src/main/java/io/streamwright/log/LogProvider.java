@@ -3,16 +3,23 @@ package io.streamwright.log;
 import java.util.Map;
 
 /**
- * Opens one kind of log; found with {@link java.util.ServiceLoader}.
+ * Creates clients for one kind of backend, such as a Kafka cluster or the embedded log. Implementations are found with
+ * {@link java.util.ServiceLoader}.
  *
  * <p>Thread-safe.
  */
 public interface LogProvider {
 
-    /** Returns whether the address names a log of this kind. */
+    /**
+     * Returns whether this provider handles the given {@code bootstrap.servers} address, such as {@code host:port} or
+     * {@code embedded:PATH}.
+     */
     boolean accepts(String address);
 
-    /** Returns whether a log may already exist at the address, without contacting any broker. */
+    /**
+     * Returns whether a Kafka cluster or an embedded log may already exist at the {@code bootstrap.servers} address. No
+     * broker is contacted, so only false is certain.
+     */
     default boolean mayExist(String address) {
         return true;
     }

@@ -36,7 +36,7 @@ public interface LogReader extends AutoCloseable {
     /** Stops returning records of these partitions, without losing their position. */
     void pause(Collection<TopicPartition> partitions);
 
-    /** Undoes {@link #pause}. */
+    /** Resumes returning records of these partitions after {@link #pause}. */
     void resume(Collection<TopicPartition> partitions);
 
     /**

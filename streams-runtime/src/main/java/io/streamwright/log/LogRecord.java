@@ -14,6 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record LogRecord(long offset, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
 
-    /** Shared by all records without headers. */
+    /** The empty header array that all records without headers share. */
     public static final Header[] NO_HEADERS = new Header[0];
 }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicExistsException;
 
 /**
- * Admin operations on a log's topics, partition offsets and committed group offsets.
+ * Admin operations on the topics, partition offsets and committed group offsets of a Kafka cluster or the embedded log.
  *
  * <p>Thread-safe. Calls may block for a round trip to the log, so avoid making them per record.
  */
@@ -67,8 +67,10 @@ public interface LogTopics {
     }
 
     /**
-     * Changes some of a topic's settings. It does not {@linkplain #confirmConfig confirm} them.
+     * Changes some of a topic's settings. If the topic dates from a version of the embedded log that ignored compaction
+     * and retention, these stay unenforced until {@link #confirmConfig} is called.
      *
+     * @param set the settings to add or overwrite
      * @param remove the settings that return to their defaults
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if a setting is invalid; nothing was changed
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the topic does not exist
@@ -78,16 +80,18 @@ public interface LogTopics {
     }
 
     /**
-     * Returns the compaction and retention settings of a topic that was created when the embedded log ignored them. They
-     * delete nothing until they are {@linkplain #confirmConfig confirmed}. Empty for all other topics.
+     * Returns a topic's compaction and retention settings that are not enforced yet, because it was created by an older
+     * version of the embedded log that ignored them. They delete nothing until {@link #confirmConfig} is called. Empty
+     * for all other topics.
      */
     default Map<String, String> unconfirmedConfig(String topic) {
         return Map.of();
     }
 
     /**
-     * Starts enforcing the compaction and retention settings that {@link #unconfirmedConfig} returns, which may delete
-     * records at once.
+     * Starts enforcing the compaction and retention settings of a topic that was created by an older version of the
+     * embedded log, which ignored them. This may delete records at once. {@link #unconfirmedConfig} returns the
+     * settings concerned.
      *
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if a setting is invalid; alter it first
      */
@@ -133,8 +137,9 @@ public interface LogTopics {
     }
 
     /**
-     * Returns, by partition, the offset below which compaction may have removed tombstones. A log that reports these
-     * offsets removes no further tombstones ahead of an assigned reader. Other logs return none.
+     * Returns, by partition, the offset below which compaction may have removed tombstones, so that a restore resuming
+     * below it could miss deletions. An implementation that reports these offsets removes no further tombstones that an
+     * assigned consumer has yet to read. Others return an empty map.
      */
     default Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
         return Map.of();

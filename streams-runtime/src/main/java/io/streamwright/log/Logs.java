@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Opens logs by address. */
+/** Opens a client of a Kafka cluster or an embedded log, depending on the {@code bootstrap.servers} address. */
 public final class Logs {
     private static final LogProvider INSTALLED = new LogProvider() {
         @Override
@@ -24,7 +24,10 @@ public final class Logs {
 
     private Logs() {}
 
-    /** Returns a provider that delegates to the installed providers, as {@link #open} does. */
+    /**
+     * Returns a provider that opens any supported address, whether Kafka or embedded, by delegating to the matching
+     * provider on the class path.
+     */
     public static LogProvider installed() {
         return INSTALLED;
     }
@@ -47,7 +50,10 @@ public final class Logs {
         return ClassLoading.call(() -> provider.open(trimmed, RawSettings.of(config)));
     }
 
-    /** Returns whether a log may already exist at the address, without creating it or contacting any broker. */
+    /**
+     * Returns whether a Kafka cluster or an embedded log may already exist at the {@code bootstrap.servers} address,
+     * without creating anything or contacting any broker.
+     */
     public static boolean mayExist(String address) {
         return providerOf(address.trim())
                 .filter(provider -> provider.mayExist(address.trim()))

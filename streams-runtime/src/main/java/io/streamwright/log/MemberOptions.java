@@ -26,7 +26,11 @@ public record MemberOptions(
         patterns = List.copyOf(patterns);
     }
 
-    /** Creates options without topic patterns. */
+    /**
+     * Creates options for a group member that subscribes to named topics only, without patterns.
+     *
+     * @param home the directory in which a static member (KIP-345) stores its identity; null for a dynamic member
+     */
     public MemberOptions(String groupId, Set<String> topics, @Nullable Path home) {
         this(groupId, topics, List.of(), home);
     }

@@ -1,8 +1,9 @@
 package io.streamwright.log;
 
 /**
- * A placeholder for committing a group's offsets without joining it, fenced only by the transactional id. A new writer
- * therefore need not wait for the session of a killed predecessor to time out.
+ * A placeholder membership for committing a consumer group's offsets without joining the group. Such commits are fenced
+ * only by the transactional id, so a new producer need not wait for the group's session timeout after its predecessor
+ * was killed.
  */
 record NoMember(String groupId) implements GroupMembership {
     @Override

@@ -12,7 +12,7 @@ public record ReaderOptions(Purpose purpose, int maxPollRecords, int maxPollByte
     /** The defaults for reading input: 10,000 records and 8 MiB per poll. */
     public static final ReaderOptions DEFAULT = new ReaderOptions(Purpose.INPUT, 10_000, 8 << 20);
 
-    /** The role of a reader. */
+    /** What a consumer is used for, like the main, restore and global consumers of Kafka Streams. */
     public enum Purpose {
         /** Reads source and repartition topics for processing. */
         INPUT,
@@ -22,7 +22,7 @@ public record ReaderOptions(Purpose purpose, int maxPollRecords, int maxPollByte
         GLOBAL
     }
 
-    /** Creates options for an input reader. */
+    /** Creates options for a consumer of source and repartition topics, with the given approximate limits per poll. */
     public ReaderOptions(int maxPollRecords, int maxPollBytes) {
         this(Purpose.INPUT, maxPollRecords, maxPollBytes);
     }
@@ -34,7 +34,7 @@ public record ReaderOptions(Purpose purpose, int maxPollRecords, int maxPollByte
         }
     }
 
-    /** Returns the same limits for another purpose. */
+    /** Returns a copy with the same poll limits for another consumer role: input, restore or global. */
     public ReaderOptions with(Purpose newPurpose) {
         return new ReaderOptions(newPurpose, maxPollRecords, maxPollBytes);
     }

@@ -108,7 +108,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
         return List.copyOf(partitions);
     }
 
-    /** Skips the records that are committed now. */
+    /** Moves to the last stable offset of every partition, skipping the records committed so far. */
     public void seekToEnd() {
         owner.check();
         client.topics().stableOffsets(partitions).forEach(reader::seek);
@@ -298,7 +298,10 @@ public final class TopicReader<K, V> implements AutoCloseable {
             }
         }
 
-        /** Ends the iteration, skips the bad record and rewinds to the records not yet returned. */
+        /**
+         * Ends the iteration after a record failed to deserialize. Seeks so that the next read skips that record, but
+         * gets the others that were fetched and not yet returned.
+         */
         private void endAfter(Fetched bad) {
             Map<TopicPartition, Long> positions = new HashMap<>();
             positions.put(bad.partition, bad.record.offset() + 1);

@@ -72,9 +72,9 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Opens a writer with a generated, unique writer id.
+     * Opens a writer with a generated, unique transactional id.
      *
-     * @param address the log's address, as in {@code bootstrap.servers}
+     * @param address the Kafka cluster or embedded log, as in {@code bootstrap.servers}
      * @throws UnknownTopicOrPartitionException if the topic does not exist
      */
     public static <K, V> TopicWriter<K, V> open(
@@ -87,8 +87,9 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     /**
      * Opens a writer, fencing any earlier writer with the same id.
      *
-     * @param address the log's address, as in {@code bootstrap.servers}
-     * @param writerId the transactional id, also the group id under which positions are stored
+     * @param address the Kafka cluster or embedded log, as in {@code bootstrap.servers}
+     * @param writerId the transactional id, and the group id under which {@code commit(String)} saves the caller's
+     *     position in its data source
      * @throws UnknownTopicOrPartitionException if the topic does not exist
      */
     public static <K, V> TopicWriter<K, V> open(
@@ -106,7 +107,8 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     /**
      * Opens a writer on an existing client, which stays open when the writer is closed.
      *
-     * @param writerId the transactional id, also the group id under which positions are stored
+     * @param writerId the transactional id, and the group id under which {@code commit(String)} saves the caller's
+     *     position in its data source
      * @throws UnknownTopicOrPartitionException if the topic does not exist
      */
     public static <K, V> TopicWriter<K, V> open(
@@ -134,7 +136,8 @@ public final class TopicWriter<K, V> implements AutoCloseable {
 
     /**
      * Writes a record in the current transaction. A transaction commits automatically at 16 MiB of keys and values,
-     * unless this writer has committed or read a position.
+     * unless the caller tracks its progress through a data source and has called {@code commit(String)} or {@code
+     * committedPosition()}.
      *
      * @param timestamp milliseconds since the epoch, not negative
      * @param headers the headers, as of this call
@@ -173,7 +176,8 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     /**
      * Commits the current transaction, making its records durable and visible.
      *
-     * @throws KafkaException if the commit failed; see {@link #commit(String)} for the outcome
+     * @throws KafkaException if the commit failed; no records were committed, unless the response was lost. In that
+     *     case the outcome is unknown and the writer must be reopened
      */
     public void commit() {
         owner.check();
@@ -191,7 +195,8 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Commits the current transaction atomically with a position in the records' source.
+     * Commits the current transaction atomically with the caller's position in its data source, such as a file offset,
+     * from which it can resume after a crash.
      *
      * @param position the value that {@link #committedPosition} will return to writers with this id
      * @throws KafkaException if the commit failed; neither records nor position were committed, unless the response was
@@ -212,10 +217,10 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Returns the position of the last {@link #commit(String)} with this writer id; empty if there was none. Calling it
-     * turns off automatic commits.
+     * Returns the position in the caller's data source, such as a file offset, that the last {@link #commit(String)}
+     * with this writer id saved; empty if there was none. Calling it turns off automatic commits.
      *
-     * @throws KafkaException if the writer must be reopened, see {@link #commit(String)}
+     * @throws KafkaException if the writer must be reopened, because it was fenced or the response to a commit was lost
      */
     public Optional<String> committedPosition() {
         owner.check();
@@ -305,8 +310,9 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /**
-     * Commits the current transaction and closes the writer. If positions are in use it aborts instead, because the
-     * next writer would duplicate records committed without their position.
+     * Commits the current transaction and closes the writer. It aborts instead if the caller tracks its position in a
+     * data source with {@code commit(String)} or {@code committedPosition()}, because the next writer would duplicate
+     * records committed without their position.
      */
     @Override
     @SuppressWarnings("try") // the resources are declared only to close them all and keep the first failure
@@ -346,7 +352,10 @@ public final class TopicWriter<K, V> implements AutoCloseable {
             bytes += (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
         }
 
-        /** Whether to commit automatically; never with positions, which must commit with their records. */
+        /**
+         * Returns whether the transaction is large enough to commit automatically. Always false if the caller saves its
+         * position in a data source with each commit, because records must commit together with that position.
+         */
         boolean isLarge() {
             return bytes >= LARGE_BYTES && !positionsUsed;
         }
@@ -368,7 +377,10 @@ public final class TopicWriter<K, V> implements AutoCloseable {
 
     /** Serializes and partitions records for the topic. */
     private static final class Target<K, V> {
-        /** Records without a key change partition after so many bytes, so that batches are full. */
+        /**
+         * The number of bytes of null-key records written to one partition before switching to the next, so that
+         * batches are full.
+         */
         private static final int KEYLESS_BYTES = 64 << 10;
 
         private final String topic;

@@ -3,13 +3,14 @@ package io.streamwright.log;
 import java.time.Duration;
 
 /**
- * Options of a {@link TransactionalWriter}.
+ * Options of a {@link TransactionalWriter}, which is a transactional producer.
  *
  * @param transactionalId the transactional id; a later writer with the same id fences this one
- * @param transactionTimeout the time after its first record at which the log aborts a transaction
+ * @param transactionTimeout the time after its first record at which the coordinator aborts a transaction
  * @param openTimeout how long opening may wait for the previous writer's transaction to end
- * @param load the writer's expected use
- * @param completion when the future of a commit completes
+ * @param load the topics that it is expected to write, for sizing its buffers
+ * @param completion whether the future of a commit completes once the commit is durable, or only when consumers can see
+ *     it
  */
 public record WriterOptions(
         String transactionalId,
@@ -17,7 +18,12 @@ public record WriterOptions(
         Duration openTimeout,
         WriterLoad load,
         Completion completion) {
-    /** Options of a writer whose load is not known, and whose commits complete when they are visible. */
+    /**
+     * Creates options for a producer whose topics are not known in advance, and whose commits complete once consumers
+     * can see them.
+     *
+     * @param openTimeout how long opening may wait for the previous transaction of this transactional id to end
+     */
     public WriterOptions(String transactionalId, Duration transactionTimeout, Duration openTimeout) {
         this(transactionalId, transactionTimeout, openTimeout, WriterLoad.UNKNOWN, Completion.VISIBLE);
     }
@@ -33,11 +39,12 @@ public record WriterOptions(
 
     /** When the future of a commit completes. */
     public enum Completion {
-        /** When every reader can see the transaction. */
+        /** A commit's future completes when every read-committed consumer can see the transaction. */
         VISIBLE,
         /**
-         * When the commit is durable; readers may see it a moment later. {@link LogTopics#stableOffsets} and
-         * {@link LogClient#close} of the same client wait for that, as does opening the transactional id anywhere.
+         * A commit's future completes when the commit is durable; consumers may see the transaction a moment later.
+         * {@link LogTopics#stableOffsets} and {@link LogClient#close} of the same client wait until it is visible, as
+         * does opening a writer with the same transactional id on any client.
          */
         DECIDED
     }

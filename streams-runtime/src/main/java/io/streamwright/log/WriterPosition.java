@@ -44,7 +44,10 @@ final class WriterPosition {
     private final String writerId;
     private final TopicPartition offsetKey;
     private final TopicPartition backup;
-    /** The record key of this writer's position in the compacted backup topic; empty if no copy is kept there. */
+    /**
+     * The record key under which the writer's position in its data source is copied to a compacted topic, in case the
+     * committed offset that holds it expires; empty if no copy is kept.
+     */
     private final Supplier<Optional<byte[]>> backupKey = Suppliers.memoize(this::openBackup);
 
     private boolean hasCommitted;
@@ -56,7 +59,7 @@ final class WriterPosition {
         this.backup = new TopicPartition(BACKUP_PREFIX + topic, 0);
     }
 
-    /** Adds a position to the open transaction. */
+    /** Saves the caller's position in its data source, such as a file offset, in the writer's open transaction. */
     void add(TransactionalWriter writer, String position) {
         backupKey
                 .get()
@@ -65,12 +68,18 @@ final class WriterPosition {
         writer.addOffsets(Map.of(offsetKey, new OffsetAndMetadata(0, position)), new NoMember(writerId));
     }
 
-    /** Notes that a position is committed. */
+    /**
+     * Remembers that a position in the data source has been committed, so that {@code read()} fails if it later
+     * expires, rather than reporting that there was none.
+     */
     void committed() {
         hasCommitted = true;
     }
 
-    /** Returns the last committed position; empty if there never was one. */
+    /**
+     * Returns the last committed position in the caller's data source, such as a file offset; empty if there never was
+     * one.
+     */
     Optional<String> read() {
         Optional<String> position = Optional.ofNullable(log.topics()
                         .committedOffsets(writerId, Set.of(offsetKey))

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /** Searches the cause chain of an exception. */
 public final class Causes {
-    /** Guards against cyclic chains. */
+    /** The maximum number of exceptions followed in a cause chain, which may be cyclic. */
     private static final int MAX_DEPTH = 50;
 
     private Causes() {}

@@ -13,7 +13,11 @@ public final class Owner {
     private final boolean isChecked;
     private final AtomicReference<@Nullable Thread> thread = new AtomicReference<>();
 
-    /** Creates a check for the object that {@code what} names in error messages. */
+    /**
+     * Creates a check that an object is used by only one thread.
+     *
+     * @param what names the object in error messages
+     */
     public Owner(String what) {
         this(what, true);
     }
@@ -23,15 +27,21 @@ public final class Owner {
         this.isChecked = isChecked;
     }
 
-    /** Returns a check that accepts every thread, for an object whose holder serializes access itself. */
+    /**
+     * Returns a thread confinement check that accepts every thread, for an object whose callers serialize access
+     * themselves.
+     *
+     * @param what names the object
+     */
     public static Owner ofWhoeverHolds(String what) {
         return new Owner(what, false);
     }
 
     /**
-     * Checks that the calling thread is the owner, making it the owner if there is none.
+     * Checks that the guarded object is confined to the calling thread. If it has no thread yet, confines it to this
+     * one.
      *
-     * @throws IllegalStateException if another thread is the owner
+     * @throws IllegalStateException if it is confined to another thread
      */
     public void check() {
         Thread current = Thread.currentThread();
@@ -45,13 +55,19 @@ public final class Owner {
         }
     }
 
-    /** Releases ownership so that another thread can take it. Must be called by the owner. */
+    /**
+     * Ends the guarded object's confinement to the calling thread, so that another thread can use it. Throws if it is
+     * confined to a different thread.
+     */
     public void release() {
         check();
         thread.set(null);
     }
 
-    /** Returns whether {@link #check} would throw. */
+    /**
+     * Returns whether the guarded object is confined to a thread other than the calling one, so that {@link #check}
+     * would throw.
+     */
     public boolean isAnotherThread() {
         Thread owner = thread.get();
         return owner != null && owner != Thread.currentThread();

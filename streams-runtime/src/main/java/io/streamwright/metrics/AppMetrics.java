@@ -133,7 +133,10 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
         return registry.sensor(ofThisThread(name), recordingLevel, parents);
     }
 
-    /** Qualifies a sensor name, because tasks on different threads use the same names. */
+    /**
+     * Prefixes a sensor name with the current thread's name, because tasks on different threads use the same sensor
+     * names.
+     */
     private static String ofThisThread(String name) {
         return "external." + Thread.currentThread().getName() + "." + Objects.requireNonNull(name, "name");
     }

@@ -15,7 +15,9 @@ import java.util.function.Function;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.Sensor;
 
-/** Publishes a task's counters as task-level and thread-level metrics. Confined to the task's worker. */
+/**
+ * Publishes a task's counters as task-level and thread-level metrics. Confined to the stream thread that runs the task.
+ */
 public final class TaskMeter {
     private static final String TASK_GROUP = "stream-task-metrics";
     private static final String THREAD_GROUP = "stream-thread-metrics";
@@ -38,9 +40,9 @@ public final class TaskMeter {
     private volatile int openIterators;
 
     /**
-     * Adds the metrics of a task.
+     * Registers the metrics of a task.
      *
-     * @param thread the worker's name
+     * @param thread the name of its stream thread, for the {@code thread-id} tag
      */
     public TaskMeter(AppMetrics metrics, TaskId task, String thread) {
         this.metrics = metrics;

@@ -39,7 +39,10 @@ public final class PortSources {
     private static final String KAFKA = "org.apache.kafka.streams.";
     private static final String OURS = "io.streamwright.";
 
-    /** The classes whose name changes by more than the prefix. */
+    /**
+     * Maps Kafka Streams classes that are renamed or in another subpackage to their new names. Keys are relative to
+     * {@code org.apache.kafka.streams}, and values to {@code io.streamwright}.
+     */
     private static final Map<String, String> MOVED = new TreeMap<>(Map.ofEntries(
             Map.entry("KafkaStreams", "runtime.StreamsApp"),
             Map.entry("TopologyTestDriver", "testing.TopologyTestDriver"),
@@ -64,7 +67,10 @@ public final class PortSources {
     private static final Pattern GROUPED_IMPORT =
             Pattern.compile("import\\s+(" + Pattern.quote(KAFKA) + "(?:[a-z]+\\.)*)\\{([\\w\\s,]+)}");
 
-    /** Comments and character literals are matched too, because they may contain quotes. */
+    /**
+     * A regular expression that finds string literals, so that rewriting can skip them. It also matches comments and
+     * character literals, because they may contain quotes.
+     */
     private static final String LITERAL_OR_COMMENT =
             "(?s:\"\"\".*?\"\"\")|\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'(?:[^'\\\\\\n]++|\\\\.)*+'|//.*|(?s:/\\*.*?\\*/)";
 
@@ -79,7 +85,10 @@ public final class PortSources {
                     + "|group\\s*[:=]\\s*(['\"])org\\.apache\\.kafka\\2\\s*,\\s*name\\s*[:=]\\s*\\2kafka-streams(?:-test-utils)?\\2"
                     + "(?:\\s*,\\s*version\\s*[:=]\\s*[^\\s,)]+)?");
 
-    /** Internals, the Scala DSL, libraries that were compiled against Kafka Streams, and its remaining artifacts. */
+    /**
+     * Matches lines that must be ported by hand: uses of Kafka Streams internals, the Scala DSL or libraries compiled
+     * against Kafka Streams, and remaining dependencies on its artifacts.
+     */
     private static final Pattern NOT_PORTABLE =
             Pattern.compile("org\\.apache\\.kafka\\.streams\\.(?:(?:\\w+\\.)*internals|scala|integration|\\{)"
                     + "|^package org\\.apache\\.kafka\\.streams(?:\\.(?:kstream|state|processor))?;"
@@ -93,7 +102,10 @@ public final class PortSources {
 
     private PortSources() {}
 
-    /** Runs the command; see {@code --help}. */
+    /**
+     * Rewrites the files under the given paths from Kafka Streams to Streamwright; {@code --dry-run} only lists them.
+     * Exits with 0 if done, 1 if some lines need manual changes, or 2 on wrong arguments or an I/O error.
+     */
     public static void main(String[] arguments) {
         System.exit(run(List.of(arguments), System.out, System.err));
     }
@@ -199,7 +211,9 @@ public final class PortSources {
         return file.endsWith("pom.xml") ? portPom(text) : portNames(text);
     }
 
-    /** Rewrites the qualified names of API classes. */
+    /**
+     * Replaces the fully qualified names of Kafka Streams API classes in {@code text} with their Streamwright names.
+     */
     static String portNames(String text) {
         return replaceAll(QUALIFIED_NAME, text, match -> {
             String name = match.group(1) + match.group(2);
@@ -232,7 +246,10 @@ public final class PortSources {
         return portNames(text);
     }
 
-    /** Adds an import for each class that the file uses and that leaves the wildcard's package. */
+    /**
+     * Returns the imports that replace a wildcard import in the source {@code text}. They include an explicit import
+     * for each class that the source uses and that is in a different subpackage in Streamwright.
+     */
     private static List<String> expand(MatchResult wildcard, String text) {
         List<String> imports = new ArrayList<>();
         if (!wildcard.group(1).equals("test.")) {
@@ -249,7 +266,10 @@ public final class PortSources {
         return imports;
     }
 
-    /** Uses the qualified name if the file already has another class of the new simple name. */
+    /**
+     * Renames the uses of the imported class {@code from} to {@code to} in the source {@code text}. Uses the qualified
+     * name if the source already has another class of the new simple name.
+     */
     private static String renameImported(String text, String from, String to) {
         if (simpleName(from).equals(simpleName(to)) || !contains(text, "\\b" + simpleName(to) + "\\b")) {
             return rename(text, simpleName(from), simpleName(to));

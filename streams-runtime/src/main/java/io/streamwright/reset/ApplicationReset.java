@@ -55,7 +55,10 @@ public final class ApplicationReset {
 
     private final StreamsConfig settings;
 
-    /** Empty for all topics that the application has committed offsets for. */
+    /**
+     * The input topics whose offsets are reset. An empty {@code Optional} selects all input topics for which the
+     * application has committed offsets.
+     */
     private final Optional<Set<String>> inputTopics;
 
     private final StartingPoint from;
@@ -84,12 +87,18 @@ public final class ApplicationReset {
                 new StreamsConfig(settings), Optional.of(Set.of()), StartingPoint.earliest(), Optional.empty());
     }
 
-    /** Returns a copy that moves the offsets of these input topics. Other inputs keep theirs. */
+    /**
+     * Returns a copy that resets the committed offsets of the input {@code topics} to {@code start}. Other inputs keep
+     * their offsets.
+     */
     public ApplicationReset reading(Set<String> topics, StartingPoint start) {
         return new ApplicationReset(settings, Optional.of(topics), start, internalTopics);
     }
 
-    /** Returns a copy that moves the offsets of all input topics for which the application has committed any. */
+    /**
+     * Returns a copy that resets the offsets to {@code start} for every input topic on which the application has
+     * committed offsets.
+     */
     public ApplicationReset readingAllInputs(StartingPoint start) {
         return new ApplicationReset(settings, Optional.empty(), start, internalTopics);
     }
@@ -103,9 +112,11 @@ public final class ApplicationReset {
     }
 
     /**
-     * Guards against a mistyped id. Without this check, a reset sets the start offsets of an application that has never run.
+     * Checks that an application with the configured {@code application.id} exists, to guard against a mistyped id.
+     * Without this check, a reset sets the start offsets of an application that has never run.
      *
-     * @throws IllegalArgumentException if the application has no offsets and no internal topics; the message lists known ids
+     * @throws IllegalArgumentException if the application has no offsets and no internal topics; the message lists
+     *     known ids
      */
     public void requireKnownApplication() {
         try (LogClient log = open()) {

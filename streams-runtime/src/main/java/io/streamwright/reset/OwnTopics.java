@@ -15,23 +15,25 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The internal topics of an application.
+ * The existing internal topics that belong to an application, as opposed to other applications with similar ids.
  *
- * <p>Names alone are ambiguous: {@code shop-archive-orders-changelog} may belong to {@code shop} or to {@code shop-archive}.
- * A deployment record that lists the topic decides. Otherwise it belongs to the longest id that is known to have run.
+ * <p>Names alone are ambiguous: {@code shop-archive-orders-changelog} may belong to {@code shop} or to {@code
+ * shop-archive}. A topic belongs to the application that lists it in its deployment topic, where each application
+ * describes its stores. Otherwise it belongs to the longest matching application id that is known to have run.
  *
- * @param names the application's topics
- * @param unrecorded those named like changelogs that its deployment record lacks; they may be output topics
- * @param ofOthers topics that are named like them, with the application that each belongs to
+ * @param names the application's internal topics
+ * @param unrecorded the subset of {@code names} that look like changelogs but are not listed in the deployment topic;
+ *     they may be output topics
+ * @param ofOthers topics whose names match this application but that belong to another, each with that application's id
  */
 record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<String, String> ofOthers) {
     private static final Pattern INTERNAL = Pattern.compile(
             ".+(-changelog|-repartition|-subscription-(registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\\d+-topic)");
 
     /**
-     * Finds them on the log.
+     * Lists the existing topics and selects the internal topics of the application.
      *
-     * @param inputs topics that are not internal, whatever their names
+     * @param inputs the application's input topics, which are never treated as internal, whatever their names
      */
     static OwnTopics find(LogClient log, String applicationId, Set<String> inputs) {
         Owners owners = new Owners(log, applicationId);
@@ -53,7 +55,9 @@ record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<Stri
         return found;
     }
 
-    /** Looks up each candidate id once. */
+    /**
+     * Determines which application an internal topic belongs to, caching the lookups for each candidate application id.
+     */
     private static final class Owners {
         private final LogClient log;
         private final String applicationId;
@@ -98,8 +102,9 @@ record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<Stri
         }
 
         /**
-         * Returns whether an application with this id has run. The ACLs of a reset cover longer ids; the offsets of a
-         * shorter one are looked up only if its group is visible.
+         * Returns whether an application with this id has run: it has recorded its stores or committed offsets. The
+         * ACLs needed for a reset cover only ids that start with the id being reset, so the offsets of any other id are
+         * looked up only if its group is listed.
          */
         private boolean lookUp(String id) {
             boolean mayDescribe = id.startsWith(applicationId) || visibleGroups.contains(id);

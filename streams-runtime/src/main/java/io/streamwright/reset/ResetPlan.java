@@ -30,7 +30,7 @@ public record ResetPlan(
         Optional<Path> state,
         Map<TopicPartition, Long> keptOffsets,
         List<String> notes) {
-    /** Creates a plan that keeps nothing. */
+    /** Creates a plan whose {@code keptOffsets} and {@code notes} are empty. */
     public ResetPlan(
             String applicationId,
             Map<TopicPartition, Long> offsets,
@@ -48,7 +48,10 @@ public record ResetPlan(
         emptiedTopics = Collections.unmodifiableSortedSet(new TreeSet<>(emptiedTopics));
     }
 
-    /** Returns one line for each change. */
+    /**
+     * Describes the changes for display, with one line for each new offset, each deleted or truncated topic and the
+     * deleted state directory.
+     */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         sorted(offsets).forEach(entry -> lines.add("read " + entry.getKey() + " from offset " + entry.getValue()));

@@ -7,8 +7,10 @@ import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.topology.Blueprint;
 
 /**
- * The parts of an application that exist before it connects to the log, shared by all its threads.
+ * The components that all threads of an application share, and that exist before it connects to Kafka or the embedded
+ * log.
  *
+ * @param board the latest status of each local task
  * @param localTasks the registry of open tasks, for interactive queries
  */
 record AppServices(

@@ -13,7 +13,7 @@ final class Cleanup {
         steps.push(close);
     }
 
-    /** Runs each step once, then throws the first failure, if any. */
+    /** Runs each registered close action once, newest first, then throws the first failure, if any. */
     void run() {
         List<Runnable> pending;
         synchronized (this) {

@@ -31,8 +31,8 @@ final class CommitScheduler {
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * Beyond this size of store writes, a longer transaction loses more time to cache misses than it saves by
-     * committing less often.
+     * The size of uncommitted store writes below which a lagging worker uses its lowest commit rate. Beyond this size,
+     * a longer transaction loses more time to cache misses than it saves by committing less often.
      */
     private static final long SMALL_TRANSACTION_BYTES = 2L << 20;
 

@@ -34,8 +34,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates an instance's tasks and connects them to the log, the global stores and the monitor of upstream event time.
- * It starts no thread: {@link RunningApp} adds threads, and {@link SteppedApp} runs the tasks on the test's thread.
+ * Creates an instance's tasks and supplies what they share: the log client, the global stores and the monitor that
+ * tracks the event time of tasks writing to repartition topics. It starts no thread: {@link RunningApp} adds threads,
+ * and {@link SteppedApp} runs the tasks on the test's thread.
  */
 final class Engine {
     /** How long one attempt to open a transactional id may take before it is retried. */
@@ -54,9 +55,12 @@ final class Engine {
     private final Optional<GlobalLoop> globalLoop;
 
     /**
-     * Opens the global stores, if the topology has any. The caller must run or close their loop.
+     * Creates the engine and opens the global stores, if the topology has any. The caller must run or close the {@code
+     * GlobalLoop} that updates them.
      *
-     * @param sampler reads the progress of upstream tasks in the background; null if the engine is stepped
+     * @param layout supplies the application's current tasks and internal topics
+     * @param sampler the background thread on which the event-time progress of upstream tasks is fetched; null in the
+     *     test driver, which has no threads
      */
     Engine(
             AppServices services,
@@ -110,15 +114,20 @@ final class Engine {
         return definitions.offsetHistory();
     }
 
-    /** Returns how many tasks the application has at most: new partitions and matching topics add some. */
+    /**
+     * Returns the assumed upper bound on the number of tasks, for sizing message queues: the initial count plus a
+     * margin for partitions and pattern-matched topics that are added later.
+     */
     int maxTasks() {
         return initialTasks + MAX_ADDED_TASKS;
     }
 
     /**
-     * Creates a task that is not open yet.
+     * Creates an active task, which initializes and restores only once its worker thread runs it.
      *
-     * @param events posts log responses to the worker's mailbox
+     * @param input lets the task seek and query lag on the worker's consumer
+     * @param events passes the results of the task's asynchronous transaction calls, such as commits, to the worker
+     *     thread
      */
     Task createTask(TaskSpec spec, TaskInput input, Consumer<TransactionEvent> events) {
         TaskId id = spec.id();

@@ -17,14 +17,15 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Feeds global stores: restores them to the ends that their topics have at startup, and then follows the topics.
+ * The loop of the global thread: restores the global stores up to the end offsets that their topics have at startup,
+ * and then keeps applying new records.
  *
  * <p>Confined to the global thread, except where noted.
  */
 final class GlobalLoop implements AutoCloseable {
     /**
-     * The input partitions of each store that has not been added to the {@link ChangelogFollower} yet. Only the global
-     * thread may read the stores' positions.
+     * The input partitions of the global stores that the {@link ChangelogFollower} does not consume yet, by store name.
+     * They are added on the global thread, because only it may read the stores' offsets.
      */
     private final Map<String, List<TopicPartition>> unopened = new LinkedHashMap<>();
 
@@ -43,9 +44,9 @@ final class GlobalLoop implements AutoCloseable {
     private volatile boolean closeRequested;
 
     /**
-     * Creates a loop, which sends no request before its first step.
+     * Creates the loop that updates the global stores. It sends no request before {@code step} is first called.
      *
-     * @param inputs all partitions of the topics, with the store that each feeds
+     * @param inputs all partitions of the global topics, each with the name of the store that it updates
      */
     GlobalLoop(Map<TopicPartition, String> inputs, GlobalTask task, LogClient log, AppServices services) {
         inputs.forEach((partition, store) ->
@@ -97,7 +98,10 @@ final class GlobalLoop implements AutoCloseable {
         LoopThread.startLasting(name, () -> loop.run(() -> {}, () -> closeRequested, step, end));
     }
 
-    /** Does a bounded amount of work, and returns whether there was any. */
+    /**
+     * Polls the global topics once and applies a bounded number of records to the global stores. Returns whether there
+     * was any work.
+     */
     boolean step(long nowMs) {
         boolean worked = retries.attempt(this::follow, nowMs, settings.pollMs());
         String phase = ready ? "FOLLOWING" : "RESTORING";
@@ -130,12 +134,18 @@ final class GlobalLoop implements AutoCloseable {
         return follower.waitingFor().isPresent();
     }
 
-    /** Continues after a failure that was not retried, not before the given time. */
+    /**
+     * Resumes updating the global stores after a failure has stopped it, no earlier than the monotonic time {@code
+     * notBeforeMs}.
+     */
     void resume(long notBeforeMs) {
         retries.resume(notBeforeMs);
     }
 
-    /** Drops the writes that a test made to the stores since the last step. */
+    /**
+     * Discards the uncommitted writes that a test made directly to the global stores since the last call of {@code
+     * step}.
+     */
     void rollBack() {
         task.rewind();
     }

@@ -53,10 +53,10 @@ final class Lifecycle implements Supervisor {
     private volatile boolean paused;
 
     /**
-     * Creates a life cycle in state {@code CREATED}.
+     * Creates the application's state machine in state {@code CREATED}.
      *
-     * @param board signalled after each transition
-     * @param cleanup run after the last thread has ended
+     * @param board signalled after each state transition, to wake the threads that wait on it
+     * @param cleanup closes the application's resources; run after the last thread has ended
      */
     Lifecycle(String applicationId, StatusBoard board, Cleanup cleanup) {
         this.applicationId = applicationId;
@@ -129,7 +129,10 @@ final class Lifecycle implements Supervisor {
         running().ifPresent(RunningApp::wakeWorkers);
     }
 
-    /** Returns whether the shutdown waits for the calling thread, which therefore must not wait for the shutdown. */
+    /**
+     * Returns whether the caller is one of the application's threads or is inside the uncaught exception handler. Such
+     * a thread must not wait for the shutdown, because the shutdown waits for it.
+     */
     boolean isOwnThread() {
         RunningApp current = app;
         return inHandler.contains(Thread.currentThread()) || (current != null && current.isOwnThread());
@@ -220,7 +223,11 @@ final class Lifecycle implements Supervisor {
         beginShutdown(cause);
     }
 
-    /** Shuts down, and returns whether that has completed. Waits unless the shutdown needs the calling thread. */
+    /**
+     * Starts the shutdown, waits up to {@code timeout} and returns whether it has completed. Does not wait when called
+     * from the state listener, the uncaught exception handler or one of the application's threads, which would block
+     * the shutdown.
+     */
     boolean close(Duration timeout) {
         boolean neverStarted = state() == State.CREATED;
         beginShutdown(null);
@@ -275,7 +282,10 @@ final class Lifecycle implements Supervisor {
         move(state() == State.PENDING_ERROR ? State.ERROR : State.NOT_RUNNING, "all workers have ended");
     }
 
-    /** Keeps the first failure. Without a logging backend it is printed, or the process would end without a word. */
+    /**
+     * Stores {@code cause} if it is the application's first failure. Without a logging backend it is also printed to
+     * standard error, so that the process does not end silently.
+     */
     private synchronized void recordFailure(Throwable cause) {
         if (failure != null) {
             return;
@@ -325,7 +335,10 @@ final class Lifecycle implements Supervisor {
         deliver();
     }
 
-    /** Delivers transitions in order. The delivering thread also handles those that others queue meanwhile. */
+    /**
+     * Passes the queued state transitions to the state listener, in order. Only one thread does so at a time, and it
+     * also delivers the transitions that other threads queue meanwhile.
+     */
     private void deliver() {
         while (true) {
             Change change;

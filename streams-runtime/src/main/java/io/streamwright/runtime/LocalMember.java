@@ -35,7 +35,10 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Connects rebalances to this instance's topics, local state and task assignor. Thread-safe. */
+/**
+ * Supplies what a rebalance needs from this instance (its input topics, the changelog offsets of its local state and
+ * its task assignor), and prepares the instance for each assignment. Thread-safe.
+ */
 final class LocalMember implements RebalanceParticipant.Member {
     private final AppServices services;
     private final RuntimeSettings settings;
@@ -47,9 +50,10 @@ final class LocalMember implements RebalanceParticipant.Member {
     private final AbandonedState abandoned;
 
     /**
-     * Prepares the state directory. No store may be open yet.
+     * Creates the member and prepares the state directory. No store may be open yet.
      *
-     * @param recordDeployment called when the group has admitted the instance, before its tasks open
+     * @param recordDeployment saves the descriptions of the stores for the compatibility check of later starts; called
+     *     when the group has admitted the instance, before its tasks open
      */
     LocalMember(
             AppServices services,
@@ -150,7 +154,9 @@ final class LocalMember implements RebalanceParticipant.Member {
         return true;
     }
 
-    /** Returns all tasks of the application, without racks. */
+    /**
+     * Returns the task assignor's description of every task of the application, without the racks of its partitions.
+     */
     Map<TaskId, TaskInfo> tasks() {
         return tasks(partition -> Optional.empty());
     }

@@ -26,7 +26,7 @@ final class PausedInputs {
         apply();
     }
 
-    /** Notes whether records of a partition are wanted; takes effect with {@link #apply}. */
+    /** Marks a partition to be resumed if {@code wanted} is true, or else paused. Takes effect with {@link #apply}. */
     void want(TopicPartition partition, boolean wanted) {
         if (wanted && paused.remove(partition)) {
             toResume.add(partition);
@@ -42,7 +42,7 @@ final class PausedInputs {
         toResume.removeAll(partitions);
     }
 
-    /** Pauses and resumes what {@link #want} has noted. */
+    /** Pauses and resumes, on the consumer, the partitions that {@link #want} has marked since the last call. */
     void apply() {
         if (!toPause.isEmpty()) {
             reader.pause(toPause);

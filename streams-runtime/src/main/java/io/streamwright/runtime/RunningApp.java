@@ -49,8 +49,10 @@ final class RunningApp {
      * Checks that the stores are compatible with existing state, creates the internal topics and joins the group. No
      * task opens before {@link #start}.
      *
-     * @param cleanup receives each resource as it is opened; the caller runs it, also if this throws
-     * @param remainsInGroup whether the cleanup keeps the group membership for a restart
+     * @param cleanup receives a close action for each resource as it is opened; the caller runs it, even if this
+     *     constructor throws
+     * @param remainsInGroup evaluated at shutdown: whether the instance keeps its group membership for a restart
+     *     instead of leaving
      */
     RunningApp(
             AppServices services,

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param offsetReset the default reset policy of sources; null if none is configured
  * @param keySerde supplies the default key serde, or null if none is configured
  * @param valueSerde supplies the default value serde, or null if none is configured
- * @param task byte limits are totals for all tasks; other limits are per task
+ * @param task the settings of tasks, in which byte limits are totals for all tasks and other limits are per task
  */
 record RuntimeSettings(
         String applicationId,

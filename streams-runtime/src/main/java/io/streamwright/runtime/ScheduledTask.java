@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the worker's thread. Times are milliseconds of a monotonic clock.
  */
 final class ScheduledTask {
-    /** Limits the turns that one very slow record costs its task. */
+    /**
+     * The most excess processing time that a task must make up by skipping time slices, so that one very slow record
+     * does not stall it for long.
+     */
     private static final long MAX_OVERRUN_MS = 1_000;
 
     private final Task task;
@@ -47,8 +50,8 @@ final class ScheduledTask {
     }
 
     /**
-     * Returns whether the task gives up this turn to make up for longer ones. A record cannot be interrupted, so this is
-     * how tasks with fast and slow records get equal time.
+     * Returns whether the task must skip this time slice because it overran earlier ones, and if so deducts the slice
+     * from the overrun. A record cannot be interrupted, so this is how tasks with fast and slow records get equal time.
      */
     boolean skipTurn() {
         if (overrunMs < Task.TURN_MS) {
@@ -77,12 +80,15 @@ final class ScheduledTask {
         return first;
     }
 
-    /** Makes a status report due. */
+    /** Marks the task's status as changed, so that the worker publishes it at the next opportunity. */
     void changed() {
         reportDueMs = Long.MIN_VALUE;
     }
 
-    /** Returns whether the status must be reported now. Without a change, it is due again after the interval. */
+    /**
+     * Returns whether the task's status must be published now. If so, the next report is due after {@code intervalMs},
+     * or sooner if the task changes.
+     */
     boolean takeReportDue(long nowMs, long intervalMs) {
         if (nowMs < reportDueMs) {
             return false;

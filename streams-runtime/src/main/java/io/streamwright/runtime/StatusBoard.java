@@ -18,7 +18,10 @@ final class StatusBoard {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Map<TaskId, TaskStatus> statuses = new HashMap<>();
-    /** The accumulated counters of tasks that have moved. */
+    /**
+     * The summed counters, such as records and commits, of tasks that were revoked or moved to another thread. Keeps
+     * the instance's totals from dropping.
+     */
     private TaskCounters former = TaskCounters.NONE;
 
     private long version;
@@ -74,7 +77,11 @@ final class StatusBoard {
         }
     }
 
-    /** Waits until the version differs, for at most the timeout. */
+    /**
+     * Waits until a task's status or the application's state has changed, for at most {@code timeout}.
+     *
+     * @param seenVersion the change counter of the caller's last snapshot; the call returns at once if it is outdated
+     */
     void awaitChange(long seenVersion, Duration timeout) throws InterruptedException {
         lock.lock();
         try {
@@ -90,8 +97,9 @@ final class StatusBoard {
     /**
      * The statuses of all open tasks at one moment.
      *
-     * @param version increases with each change
-     * @param former the accumulated counters of tasks that have moved
+     * @param version a counter that increases with each change
+     * @param former the summed counters, such as records and commits, of tasks that were revoked or moved to another
+     *     thread
      */
     record Snapshot(long version, Map<TaskId, TaskStatus> statuses, TaskCounters former) {}
 }

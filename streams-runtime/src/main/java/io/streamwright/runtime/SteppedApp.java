@@ -57,7 +57,11 @@ public final class SteppedApp {
         this(topology, config, log, stateDirectory, clock, UnaryOperator.identity());
     }
 
-    /** Creates an application that runs an adapted version of the topology. */
+    /**
+     * Creates an application without starting it, and lets the caller modify the topology that it will run.
+     *
+     * @param adapt takes the validated topology and returns the one to run
+     */
     public SteppedApp(
             Topology topology,
             StreamsConfig config,
@@ -101,8 +105,8 @@ public final class SteppedApp {
     }
 
     /**
-     * Joins the group and creates missing internal topics and the tasks, which initialize during the first steps. A
-     * failed log call is not retried and leaves the application stopped.
+     * Joins the group and creates missing internal topics and the tasks, which initialize during the first calls of
+     * {@code step}. A failed call to the log is not retried and leaves the application stopped.
      *
      * @throws IllegalStateException if the application is already running
      * @throws io.streamwright.errors.MissingSourceTopicException if source topics do not exist
@@ -150,7 +154,10 @@ public final class SteppedApp {
         return running != null;
     }
 
-    /** Steps the global reader and, once global stores are restored, the worker. Returns whether work was done. */
+    /**
+     * Does a bounded amount of processing: updates the global stores and, once they are restored, polls for input and
+     * runs the tasks. Returns whether work was done.
+     */
     public boolean step() {
         Running current = required();
         GlobalLoop global = current.engine.globalLoop().orElse(null);
@@ -161,7 +168,10 @@ public final class SteppedApp {
         return fed || worked;
     }
 
-    /** Handles pending log responses without processing input. */
+    /**
+     * Delivers the results of completed asynchronous calls, such as commits and aborts, to the tasks, without
+     * processing input.
+     */
     public void takeResponses() {
         required().worker.takeResponses();
     }
@@ -203,12 +213,15 @@ public final class SteppedApp {
         tasks().forEach(task -> task.resume(nowMs()));
     }
 
-    /** Asks all tasks to commit during the next steps. */
+    /** Asks all tasks to commit during the next calls of {@code step}. */
     public void requestCommit() {
         tasks().forEach(task -> task.requestCommit(nowMs()));
     }
 
-    /** Starts aborting all open transactions. The aborts complete when the log's responses are handled. */
+    /**
+     * Starts aborting all open transactions. The aborts complete in a later call of {@code step} or {@code
+     * takeResponses}.
+     */
     public void abort(Throwable cause) {
         tasks().forEach(task -> task.abort(cause, nowMs()));
         required().engine.globalLoop().ifPresent(GlobalLoop::rollBack);
@@ -244,7 +257,10 @@ public final class SteppedApp {
 
     /** The components that exist between start and stop. */
     private record Running(Engine engine, Worker worker) {
-        /** Runs the worker's loop once. If it had no work, reads the progress of upstream tasks and runs it again. */
+        /**
+         * Runs one iteration of the worker's loop, and returns whether there was any work. If the iteration was idle,
+         * refreshes the event time of upstream tasks, which may close windows, and runs another.
+         */
         boolean stepWorker() {
             return worker.step() || (engine.upstream().refresh() > 0 && worker.step());
         }

@@ -244,7 +244,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         lifecycle.setPaused(true);
     }
 
-    /** Undoes {@link #pause}. */
+    /** Resumes fetching input after {@link #pause}. */
     public void resume() {
         lifecycle.setPaused(false);
     }
@@ -264,7 +264,12 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         return ClassLoading.call(config.classLoader(), () -> running().flatMap(RunningApp::addWorker));
     }
 
-    /** Like {@link #removeStreamThread(Duration)}, without a timeout. */
+    /**
+     * Removes a worker thread and moves its tasks to the others, like {@link #removeStreamThread(Duration)} but without
+     * a timeout.
+     *
+     * @return the thread's name, or empty if the application is not running or has only one worker
+     */
     public Optional<String> removeStreamThread() {
         return removeStreamThread(FOREVER);
     }
@@ -480,7 +485,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * The options of a close. By default it waits indefinitely, and the instance remains in the group.
+     * The options for closing an application. By default, closing waits indefinitely and the instance remains in the
+     * group.
      *
      * @deprecated use {@link io.streamwright.CloseOptions}
      */
@@ -489,7 +495,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         private Duration timeout = FOREVER;
         private boolean leaveGroup;
 
-        /** Sets the maximum wait. */
+        /** Sets how long {@code close} waits for the shutdown to complete. */
         @Deprecated
         public CloseOptions timeout(Duration timeout) {
             this.timeout = timeout;

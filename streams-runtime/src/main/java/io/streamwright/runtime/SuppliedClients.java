@@ -7,7 +7,10 @@ import io.streamwright.log.LogProvider;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Opens logs with the client supplier that was passed to the application's constructor. */
+/**
+ * A log provider that makes {@code logs} get its Kafka clients from {@code clients}, the supplier that was passed to
+ * the application's constructor.
+ */
 record SuppliedClients(LogProvider logs, KafkaClientSupplier clients) implements LogProvider {
 
     @Override

@@ -96,7 +96,10 @@ final class TopologyCheck {
         }
     }
 
-    /** Returns a warning for each sink whose output can reach it again. */
+    /**
+     * Finds cycles through topics: returns a warning for each sink whose records can flow back to it through a source
+     * that reads its topic.
+     */
     static List<String> loops(Blueprint blueprint) {
         MutableGraph<String> flow = GraphBuilder.directed().build();
         Map<SourceNode, String> sources = new LinkedHashMap<>();

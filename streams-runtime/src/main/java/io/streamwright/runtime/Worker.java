@@ -50,12 +50,18 @@ import org.slf4j.LoggerFactory;
 final class Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
-    /** Mailbox capacity per task, for the pending log response and a few control messages. */
+    /**
+     * The slots reserved for each task in the worker's message queue: one for the result of its pending transaction
+     * call, and a few for control messages.
+     */
     private static final int MESSAGES_PER_TASK = 4;
 
     private static final int CONTROL_MESSAGES = 64;
 
-    /** The heap size of queued input above which each partition is held to an equal share of this size. */
+    /**
+     * The heap budget for the buffered input records of all the worker's partitions. Once it is used up, a partition
+     * may buffer more only while it holds less than this size divided by the number of partitions.
+     */
     private static final long INPUT_BUFFER_BYTES = 32L << 20;
 
     /** The time after which the worker polls again between two tasks, rather than waiting until all tasks have run. */
@@ -70,7 +76,7 @@ final class Worker {
     private final Mailbox<Runnable> mailbox;
     private final Map<TaskId, TaskSpec> assigned = new LinkedHashMap<>();
     private final Map<TaskId, ScheduledTask> tasks = new LinkedHashMap<>();
-    /** Tasks that were taken from another worker and are not ready yet. */
+    /** Tasks that were assigned after the worker started and are still initializing or restoring. */
     private final Set<TaskId> arriving = new HashSet<>();
     /**
      * For each revoked task, the callbacks that receive it once it is closed, oldest first. There can be several,
@@ -84,15 +90,24 @@ final class Worker {
     private final RepartitionPurge purge;
     private final RetryPolicy pollRetries;
     private final CountDownLatch ended = new CountDownLatch(1);
-    /** Whether the worker is in a blocking poll, or about to enter one. See {@link #poll}. */
+    /**
+     * Whether the worker is in a blocking {@link #poll} or about to enter one, so that a thread that posts it a message
+     * must wake it.
+     */
     private final AtomicBoolean blocked = new AtomicBoolean();
 
-    /** The tasks in the order of their turns. Replaced, not changed, because a task may arrive during a round. */
+    /**
+     * The tasks in the order in which each loop iteration runs them. The list is replaced rather than modified, because
+     * a task may be added during an iteration.
+     */
     private List<ScheduledTask> round = List.of();
 
     private long lastReadMs;
 
-    /** When the last round started. Deadlines after it may not have been seen by their tasks yet. */
+    /**
+     * When the last loop iteration began running the tasks, in monotonic time. A task may not have handled its
+     * deadlines after this time yet.
+     */
     private long roundStartMs;
 
     private boolean busy;
@@ -147,9 +162,10 @@ final class Worker {
     }
 
     /**
-     * Asks the worker to commit, close and hand over a task, even one that has yet to arrive. Thread-safe.
+     * Asks the worker to commit and close a task and then give it up. A task that has not reached this worker yet is
+     * given up on arrival. Thread-safe.
      *
-     * @param next receives the closed task, on the worker's thread
+     * @param next receives the closed task, for example to assign it to another worker; called on this worker's thread
      */
     void revoke(TaskId task, Consumer<TaskSpec> next) {
         mailbox.post(() -> {
@@ -158,7 +174,7 @@ final class Worker {
         });
     }
 
-    /** Asks the worker to close an outgoing task immediately, without committing. Thread-safe. */
+    /** Asks the worker to close a revoked task immediately, without committing. Thread-safe. */
     void drop(TaskId task) {
         mailbox.post(() -> ifOpen(task, Task::drop));
     }
@@ -219,7 +235,10 @@ final class Worker {
         ended.countDown();
     }
 
-    /** Creates the initial tasks, which initialize during their first turns. */
+    /**
+     * Creates the initial tasks and assigns their partitions to the consumer. The tasks initialize during the first
+     * iterations of the worker's loop.
+     */
     void start() {
         busy = true;
         assignReader();
@@ -252,7 +271,10 @@ final class Worker {
                 || (retiring && tasks.isEmpty() && leaving.isEmpty());
     }
 
-    /** Runs one round, in which each task gets a turn, and returns whether there was any work. */
+    /**
+     * Runs one iteration of the worker's loop: polls for input, gives each task a time slice and starts due commits.
+     * Returns whether there was any work.
+     */
     boolean step() {
         beginClosing();
         boolean fetched = read(busy ? Duration.ZERO : untilNextDeadline());
@@ -286,8 +308,8 @@ final class Worker {
     }
 
     /**
-     * Handles log responses, due commits and polling between two tasks, so that these need not wait for all tasks to
-     * run.
+     * Between the time slices of two tasks, handles queued messages, starts due commits and polls if a poll is due, so
+     * that none of these waits for all tasks to run.
      */
     private void betweenTurns() {
         takeResponses();
@@ -312,7 +334,9 @@ final class Worker {
         });
     }
 
-    /** Hands over the outgoing tasks that have finished closing. */
+    /**
+     * Removes the revoked tasks that have finished closing, and passes each to the callback given to {@code revoke}.
+     */
     private void handOver() {
         for (TaskId id : List.copyOf(leaving.keySet())) {
             Task task = task(id);
@@ -366,7 +390,10 @@ final class Worker {
         scheduled.meter().report(status.waiting(), task.openIterators());
     }
 
-    /** Handles pending log responses and other messages, and returns whether there were any. */
+    /**
+     * Handles the messages queued for this worker, such as commit results and task assignments, and returns whether
+     * there were any.
+     */
     boolean takeResponses() {
         return mailbox.drain(Runnable::run);
     }
@@ -383,7 +410,10 @@ final class Worker {
         }
     }
 
-    /** Polls the reader, and returns whether any task's input changed. */
+    /**
+     * Polls the consumer for the partitions whose tasks can accept records, and buffers the records in the tasks.
+     * Returns whether any task's input changed.
+     */
     private boolean read(Duration timeout) {
         boolean open = !closing && !services.supervisor().isPaused() && nowMs() >= readNotBeforeMs;
         long shareBytes = INPUT_BUFFER_BYTES / Math.max(1, byInput.size());

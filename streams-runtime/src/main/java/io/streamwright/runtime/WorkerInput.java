@@ -5,7 +5,7 @@ import io.streamwright.task.input.TaskInput;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
-/** Gives tasks access to their worker's reader, on the worker's thread. */
+/** Lets tasks seek and query lag on their worker thread's consumer. Used only on that thread. */
 record WorkerInput(LogReader reader) implements TaskInput {
     @Override
     public void seek(TopicPartition partition, long offset) {

@@ -49,9 +49,11 @@ final class WorkerPool implements TaskHolder {
     private final Map<TaskId, TaskSpec> specs = new HashMap<>();
     /** Revoked tasks that are still closing. */
     private final Set<TaskId> leaving = new HashSet<>();
-    /** Closing tasks that this instance no longer owns. */
+    /** Tasks that are closing without a commit because this instance dropped out of the group. */
     private final Set<TaskId> lost = new HashSet<>();
-    /** Tasks to reopen once they have closed. */
+    /**
+     * Tasks to reopen once they have closed, because they were assigned here again or their input partitions changed.
+     */
     private final Set<TaskId> returning = new HashSet<>();
     // Volatile: replaced under the lock, read by any.
     private volatile List<Worker> workers = List.of();
@@ -176,7 +178,10 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
-    /** Creates a worker and registers it with the life cycle; empty if the application is closing. */
+    /**
+     * Creates a worker without starting it, and registers its thread so that a shutdown waits for it. Returns empty if
+     * the application is closing.
+     */
     private Optional<Worker> join() {
         String name = freeName();
         if (!supervisor.tryAddThread(name)) {
@@ -362,7 +367,11 @@ final class WorkerPool implements TaskHolder {
         return tasksOf(worker, moves).size();
     }
 
-    /** Returns a worker's tasks after the moves, in descending order, excluding revoked tasks. */
+    /**
+     * Returns the tasks that a worker would have after {@code moves}, in descending order, excluding revoked tasks.
+     *
+     * @param moves the new worker of each task that is planned to move
+     */
     private List<TaskId> tasksOf(Worker worker, Map<TaskId, Worker> moves) {
         return owners.keySet().stream()
                 .filter(task -> !leaving.contains(task))

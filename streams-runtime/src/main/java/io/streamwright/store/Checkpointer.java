@@ -9,15 +9,23 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the {@link Checkpoint} of one store recent, so that the store is not rebuilt because it looks older than it is.
+ * Maintains a store's {@link Checkpoint}, which records when the store was last known to be up to date with its
+ * changelog. Commits renew it, because a store with an old checkpoint may have missed compacted tombstones and is
+ * rebuilt.
  *
- * <p>Owner: the thread that owns the store.
+ * <p>Confined to the thread that owns the store.
  */
 final class Checkpointer {
-    /** How often commits renew the checkpoint of a store that they do not change. */
+    /**
+     * How often commits that do not change a store still renew the saved time at which it was last up to date with its
+     * changelog.
+     */
     private static final long RENEWAL_INTERVAL_MS = 60_000;
 
-    /** Bounds the age that a crash adds to a store with few writes; Kafka keeps tombstones for a day by default. */
+    /**
+     * The time after which a store is flushed even if it has few writes. This bounds how outdated it appears after a
+     * crash, which must stay below the changelog's tombstone retention (a day by default on Kafka) to avoid a rebuild.
+     */
     private static final long FLUSH_INTERVAL_MS = 600_000;
 
     private final TaskStore store;
@@ -38,7 +46,9 @@ final class Checkpointer {
         return Optional.ofNullable(current);
     }
 
-    /** Returns whether the store was compared with its changelog since it was opened. */
+    /**
+     * Returns whether the store has been validated against its changelog's topic id and offsets since it was opened.
+     */
     boolean isVerified() {
         return verified;
     }
@@ -55,7 +65,10 @@ final class Checkpointer {
         sealedPartitionTime = openPartitionTime;
     }
 
-    /** Records the result of a comparison with the changelog. An empty store saves it with its first entries. */
+    /**
+     * Saves {@code next}, the topic id, time and end offset at which the store was found consistent with its changelog.
+     * For an empty store, saving is deferred until its first entries are written.
+     */
     void verified(Checkpoint next) {
         if (!verified) {
             verified = true;
@@ -71,15 +84,19 @@ final class Checkpointer {
     }
 
     /**
-     * Attaches the current checkpoint without renewing its time, for updates that do not prove the store to be up to
-     * date.
+     * Returns {@code updates} with the store's existing checkpoint attached, keeping the time at which the store was
+     * last known to be up to date. Used for writes that do not prove it up to date, such as restored batches.
      */
     List<StoreUpdate> carry(List<StoreUpdate> updates) {
         Checkpoint known = current;
         return known == null ? updates : attach(updates, position -> known.withPartitionTime(sealedPartitionTime));
     }
 
-    /** Adds a new checkpoint to the updates of a transaction that the log accepted from the changelog's only writer. */
+    /**
+     * Returns a committed transaction's {@code updates} with a checkpoint stating that the store was up to date with
+     * its changelog at {@code timeMs}. The successful commit proves this, because the task is the changelog's only
+     * writer. For an unchanged store, the checkpoint is renewed at most once a minute.
+     */
     List<StoreUpdate> renew(List<StoreUpdate> updates, long timeMs) {
         Checkpoint known = current;
         if (known == null
@@ -105,7 +122,10 @@ final class Checkpointer {
                 .toList();
     }
 
-    /** Adopts the store's checkpoint among updates that were written. */
+    /**
+     * Called after {@code updates} were written to storage: remembers the checkpoint (changelog topic id, time and end
+     * offset) that they saved for this store, and starts a flush if the flush interval has elapsed.
+     */
     void written(List<StoreUpdate> updates) {
         for (StoreUpdate update : updates) {
             Checkpoint next = update.checkpoint();

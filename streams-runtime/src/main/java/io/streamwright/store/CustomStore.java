@@ -22,10 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the store of a user-defined {@link StoreBuilder}.
+ * Integrates a store built by a user-defined {@link StoreBuilder} with its task's transactions and changelog.
  *
- * <p>Its writes cannot be rolled back, so an abort replaces the instance. Towards the task it is backed by an ordinary
- * store: the built-in store of the same name that it wraps, or else a buffer for the changes that it logs.
+ * <p>The user's store cannot roll back writes, so an abort closes it and builds a new instance. The task commits its
+ * changes through an ordinary store: the built-in store of the same name that it wraps, or else a buffer for the
+ * changes that it logs.
  *
  * <p>Confined to the task's thread. Any thread may call {@link #instance}.
  */
@@ -54,7 +55,10 @@ final class CustomStore {
         this.isLogged = definition.changelog().isPresent() && (!definition.writesChangelog() || directory.isLogged());
     }
 
-    /** Replaces the instance. Its files are deleted if {@code empty} is true or the changelog can rebuild them. */
+    /**
+     * Builds and initializes a new instance of the user's store, closing any previous one. Its files are deleted first
+     * if {@code empty} is true or the changelog can rebuild them.
+     */
     void open(boolean empty) {
         close();
         var context = new Context(directory.prepare(empty || isLogged));
@@ -71,7 +75,7 @@ final class CustomStore {
         phase = Phase.UNUSED;
     }
 
-    /** Replaces an instance that may hold aborted writes. */
+    /** Closes and recreates the user's store after an abort, because it may hold aborted writes. */
     void rebuild() {
         if (!wrapsBuiltIn && !isLogged) {
             LOG.warn(
@@ -103,7 +107,10 @@ final class CustomStore {
         return wrapsBuiltIn;
     }
 
-    /** Passes changelog records to the store's callback, unless a wrapped built-in store takes them. */
+    /**
+     * Passes changelog records to the restore callback of the user's store. Does nothing if that store wraps a built-in
+     * store, which is restored directly.
+     */
     @SuppressWarnings("NullAway") // the nullable values of restoreAll are not seen in its class file
     void restore(List<LogRecord> records) {
         if (wrapsBuiltIn || records.isEmpty()) {
@@ -149,7 +156,11 @@ final class CustomStore {
         instance().flush();
     }
 
-    /** Tells the store that all its writes are committed. */
+    /**
+     * Tells the user's store and its commit callback that all its writes are committed.
+     *
+     * @param position the next changelog offset after those writes
+     */
     void committed(long position) {
         instance()
                 .commit(definition
@@ -171,25 +182,36 @@ final class CustomStore {
     }
 
     private enum Phase {
-        /** Inside {@code init} or the restore callback, or left half loaded by their failure. */
+        /**
+         * The user's store is running {@code init} or its restore callback, or was left partly loaded because one of
+         * them failed.
+         */
         LOADING,
-        /** Holds only committed changes. */
+        /**
+         * The user's store has not been given to processors since it was loaded, so it holds only committed changes.
+         */
         UNUSED,
-        /** Processors have the instance. */
+        /** The user's store has been given to processors, so it may hold uncommitted writes. */
         IN_USE,
         CLOSED
     }
 
     /** Connects a custom store to the task's transactions. */
     interface Backing {
-        /** Opens a wrapped built-in store on the task's entries. */
+        /**
+         * Opens the built-in store that a custom store wraps, so that its writes take part in the task's transactions
+         * and changelog.
+         */
         void adopt(TypedStore<?, ?> wrapped);
 
         void logChange(Bytes key, byte @Nullable [] value);
     }
 
     private final class Context extends SuppliedStoreContext {
-        /** Wrapped stores that expect a changelog, but do not have the name that goes with it. */
+        /**
+         * The names of wrapped built-in stores that have logging enabled but get no changelog, because their name
+         * differs from the custom store's.
+         */
         private final List<String> standalone = new ArrayList<>();
 
         Context(File stateDir) {

@@ -21,7 +21,10 @@ import org.slf4j.LoggerFactory;
 final class OpenIterators {
     private static final Logger LOG = LoggerFactory.getLogger(OpenIterators.class);
 
-    /** Chained operators may hold this many iterators without leaking any. */
+    /**
+     * The number of open iterators beyond which the call sites of further ones are recorded. Chained operators may hold
+     * this many without leaking any.
+     */
     private static final int NOTED_FROM = 4;
 
     private static final int FIRST_WARNING = 100;

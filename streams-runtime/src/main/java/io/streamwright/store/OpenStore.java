@@ -68,7 +68,12 @@ record OpenStore(
         }
     }
 
-    /** Returns the storage updates that commit the sealed transaction; empty if nothing changes. */
+    /**
+     * Returns the updates that apply the committing transaction's writes to this store's storage; empty if nothing
+     * changes.
+     *
+     * @param nextOffsets the offset after the transaction's last record, by changelog partition
+     */
     List<StoreUpdate> update(Map<TopicPartition, Long> nextOffsets, TaskStoresOptions options) {
         Overlay changes = bytes.committing();
         if (changes == null) {
@@ -92,7 +97,11 @@ record OpenStore(
                 : bytes.committing(new StoreUpdate(name(), next, keys.expiredRange(bytes), changes));
     }
 
-    /** Returns whether a commit that reached these offsets moves the store's position. */
+    /**
+     * Returns whether a commit advances this store's changelog offset.
+     *
+     * @param nextOffsets the offset after the transaction's last record, by changelog partition
+     */
     boolean isAdvancedBy(Map<TopicPartition, Long> nextOffsets) {
         return definition.changelog().map(nextOffsets::get).orElse(0L) > position();
     }
@@ -102,7 +111,10 @@ record OpenStore(
         return changes.anyWrite(write -> keys.toChangelog(write, layout.valueLayout()) != null);
     }
 
-    /** Checks that a position does not go back. */
+    /**
+     * Throws a {@code StoreInvariantException} if {@code nextOffset} is below the changelog offset that the store has
+     * already reached.
+     */
     void checkAdvance(long nextOffset, TaskStoresOptions options) {
         if (nextOffset < position()) {
             throw new StoreInvariantException("store " + name() + " of task " + options.taskId() + " in "

@@ -29,15 +29,21 @@ public final class Overlay implements StoreUpdate.Changes {
     /** Sentinel of the circular list of writes: {@code next} is the oldest, {@code previous} the latest. */
     private final Write ring = new Write(Bytes.wrap(new byte[0]), 0);
 
-    /** A hash table whose chains run through the writes themselves. */
+    /**
+     * The hash table that finds buffered writes by key. Each bucket holds the first write of a list linked through
+     * {@code nextInBucket}.
+     */
     private @Nullable Write[] buckets;
 
     private int size;
-    /** Sorted index, built on the first range scan and maintained from then on. */
+    /** The index of the buffered writes in key order; null until the first range scan, and maintained from then on. */
     private @Nullable KeyOrder order;
-    /** The writes by their ids in {@code order}. */
+    /** The buffered writes, each at the list position that the sorted index {@code order} uses as its id. */
     private final List<Write> ordered = new ArrayList<>();
-    /** Their keys, which a search reaches from here with fewer cache misses. */
+    /**
+     * The keys of the writes in {@code ordered}, at the same positions. A search reads them here with fewer CPU cache
+     * misses than through the writes.
+     */
     private final List<byte[]> orderedKeys = new ArrayList<>();
 
     private long bytes;
@@ -65,7 +71,12 @@ public final class Overlay implements StoreUpdate.Changes {
         return write;
     }
 
-    /** Replaces the key's write and moves it to the end of the write order. */
+    /**
+     * Buffers a write as the transaction's most recent one, replacing any earlier write of the key.
+     *
+     * @param value null for a deletion
+     * @param headersOfDeletion the headers for the changelog tombstone, if this is a deletion
+     */
     void put(Bytes key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
         int hash = KeyBytes.hash(key.get());
         Write write = find(key.get(), hash);
@@ -158,7 +169,7 @@ public final class Overlay implements StoreUpdate.Changes {
         return first.isEmpty() ? null : first.get(0);
     }
 
-    /** Returns the first key written in a range. */
+    /** Returns the lowest key in the range that the transaction has written or deleted; empty if there is none. */
     Optional<Bytes> first(KeyRange range) {
         return Optional.ofNullable(nearest(range, true)).map(Change::key);
     }
@@ -198,7 +209,7 @@ public final class Overlay implements StoreUpdate.Changes {
     /** A serialized key and its new value, which is null for a deletion. */
     public record Change(Bytes key, byte @Nullable [] value) {}
 
-    /** The last write of one key. Owner: the overlay. */
+    /** A transaction's last write of one key. Only the enclosing {@code Overlay} modifies it. */
     public static final class Write {
         private final Bytes key;
         private final int hash;

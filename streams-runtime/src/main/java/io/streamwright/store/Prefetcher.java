@@ -7,10 +7,11 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prefetches a store's entries for the next input records, if the store is read by their keys.
+ * Loads a store's entries for the keys of upcoming input records in one batch, if processors look the store up by
+ * record key.
  *
- * <p>The engine cannot see which keys user code reads, so the previous batch of records decides. A store behind a key
- * change or a selective filter is not prefetched.
+ * <p>The keys that user code will read are not known in advance, so this is inferred from the reads during the previous
+ * batch of records. A store downstream of a key change or a selective filter is not prefetched.
  *
  * <p>Confined to the task's thread.
  */
@@ -25,7 +26,10 @@ final class Prefetcher {
         this.committed = committed;
     }
 
-    /** Notes a read of committed state. */
+    /**
+     * Records a lookup of {@code key} in committed state, to detect whether the store is read by the keys of input
+     * records.
+     */
     void read(Bytes key) {
         lastRead = key;
         reads++;

@@ -30,7 +30,7 @@ final class Recency {
 
     private long nextUse;
 
-    /** Creates an empty order with a capacity of {@code maxKeys}, which may be 0. */
+    /** Creates an empty LRU order for a store with a capacity of {@code maxKeys} keys, which may be 0. */
     Recency(int maxKeys) {
         if (maxKeys < 0) {
             throw new IllegalArgumentException("at most " + maxKeys + " keys: the number cannot be negative");
@@ -55,7 +55,10 @@ final class Recency {
         }
     }
 
-    /** Returns the key's previous sequence number. */
+    /**
+     * Sets the sequence number of a key's last access to {@code use}, or removes the key if that is {@code ABSENT}.
+     * Returns the previous number, or {@code ABSENT}. Writes no undo entry.
+     */
     private long set(Bytes key, long use) {
         Long before = use == ABSENT ? uses.remove(key) : uses.put(key, use);
         if (before != null) {
@@ -72,7 +75,10 @@ final class Recency {
         return keys.size() > maxKeys ? Optional.of(keys.firstEntry().getValue()) : Optional.empty();
     }
 
-    /** Makes the open transaction the committing one. */
+    /**
+     * Called when a commit starts: keeps the undo log of that transaction's key accesses until its outcome is known,
+     * and starts a new one for the next transaction.
+     */
     void seal() {
         beforeCommitting = beforeOpen;
         beforeOpen = new HashMap<>();

@@ -54,7 +54,10 @@ public final class RestoreProcess implements AutoCloseable {
         return complete;
     }
 
-    /** See {@link ChangelogFollower#waitingFor}. */
+    /**
+     * Describes the stores whose restoration is blocked by an open transaction or a lagging broker replica; empty if
+     * there are none.
+     */
     public Optional<String> waitingFor() {
         return follower.waitingFor();
     }

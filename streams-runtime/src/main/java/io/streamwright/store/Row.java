@@ -12,13 +12,15 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serialized key with its stored value: the one form in which key-value, window and session stores read and write,
- * whatever their {@link io.streamwright.store.committed.ValueLayout} and {@link ValueShape}.
+ * A serialized store entry. Key-value, window and session stores all read and write entries in this form, whether or
+ * not they keep timestamps and headers.
  *
- * @param serdes of the store
+ * @param serdes the store's serdes, which deserialize the entry
  * @param keyBytes the serialized key, without a window
- * @param stored the value in the store's layout; null if the key is absent or deleted
- * @param headersOfDeletion the headers that go with the key while there is no value to hold them
+ * @param stored the serialized value with any timestamp and headers, encoded by the store's {@link
+ *     io.streamwright.store.committed.ValueLayout}; null if the key is absent or deleted
+ * @param headersOfDeletion the headers for the changelog tombstone and the key deserializer, used when {@code stored}
+ *     is null
  */
 record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] stored, Header[] headersOfDeletion)
         implements StoredRow<K, V> {
@@ -31,10 +33,12 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
     }
 
     /**
-     * Serializes a row to write. Headers that the serializers add are stored with it.
+     * Serializes a key and value to write to a store. Headers that the serializers add are stored with them.
      *
-     * @param wrapped null, or a value that serializes to null, makes a deletion
-     * @param previous an earlier row of the same key, or null
+     * @param wrapped the value as the caller put it, such as a {@code ValueAndTimestamp}; null, or a value that
+     *     serializes to null, makes a deletion
+     * @param shape extracts the value, timestamp and headers from {@code wrapped}
+     * @param previous an earlier entry of the same key, whose serialized key may be reused; may be null
      */
     static <K, V, S> Row<K, V> of(
             StoreSerdes<K, V> serdes,
@@ -59,7 +63,10 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
         return headers == null ? LogRecord.NO_HEADERS : headers.toArray();
     }
 
-    /** Returns this key with the value that the store has for it. */
+    /**
+     * Returns a copy of this entry with {@code found}, the bytes read from the store, as its value; null means that the
+     * key is absent.
+     */
     Row<K, V> holding(byte @Nullable [] found) {
         return new Row<>(serdes, keyBytes, found, headersOfDeletion);
     }
@@ -85,9 +92,10 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
     }
 
     /**
-     * A row in a window or session. A row without a timestamp of its own has the end of the window.
+     * An entry of a window or session store. If the store keeps no timestamps, the end of the window is reported as the
+     * entry's timestamp.
      *
-     * @param windowKey the key with its window, as in the changelog
+     * @param windowKey the serialized key with its window, as in the changelog
      */
     record InWindow<K, V>(Row<K, V> row, Window window, byte[] windowKey) implements StoredRow<Windowed<K>, V> {
         @Override

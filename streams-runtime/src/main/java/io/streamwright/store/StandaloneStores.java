@@ -46,10 +46,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StandaloneStores implements StoreProvider {
 
-    /** Only changelog records need a timestamp, and these stores have no changelog. */
+    /**
+     * The placeholder timestamp of writes to a standalone store. Only changelog records need a real one, and these
+     * stores have no changelog.
+     */
     private static final long UNKNOWN_TIMESTAMP = -1;
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Creates the provider; called by {@link java.util.ServiceLoader}. */
     public StandaloneStores() {}
 
     @Override

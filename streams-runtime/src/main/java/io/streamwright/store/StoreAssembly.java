@@ -76,9 +76,10 @@ final class StoreAssembly {
     }
 
     /**
-     * Opens all storages and stores.
+     * Opens a task's stores and their storage backends, such as RocksDB.
      *
-     * @param storages receives each storage as soon as it is open, so that the caller can close it after a failure
+     * @param owner checks that only the task's thread uses the stores
+     * @param storages receives each backend as soon as it is open, so that the caller can close it after a failure
      * @param stores receives the stores by name
      * @param customs receives the stores of user-defined builders by name
      * @param view receives the stores, for queries from other threads
@@ -143,7 +144,10 @@ final class StoreAssembly {
         publish(stores.computeIfAbsent(name, any -> changeBuffer(definition)), snapshot -> custom.instance());
     }
 
-    /** Returns a store that passes its writes to the changelog and then forgets them. */
+    /**
+     * Creates the buffer for the changes that a custom store logs. It writes them to the changelog at each commit and
+     * then discards them.
+     */
     private OpenStore changeBuffer(TaskStore definition) {
         CommittedStorage storage = opened(new PositionStorage());
         KeyValueStoreSpec<Bytes, byte[]> spec = KeyValueStoreSpec.of(
@@ -251,7 +255,10 @@ final class StoreAssembly {
         return TimedRows.open(name, values, owner, storage, options.current(), view::consumed);
     }
 
-    /** Puts a memory tier in front of a storage. */
+    /**
+     * Wraps {@code disk} in a heap cache of committed entries, and registers the result to be closed with the task's
+     * stores.
+     */
     private CommittedStorage tiered(CommittedStorage disk) {
         // A task that keeps nothing in memory must not lower the budget of the others.
         StateMemory memory = options.memoryMaxBytes() == 0 ? new StateMemory() : StateMemory.PROCESS;

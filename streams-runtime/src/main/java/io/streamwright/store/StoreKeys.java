@@ -25,7 +25,10 @@ public interface StoreKeys {
         return values.headers(write.value(), write.headersOfDeletion());
     }
 
-    /** Returns the key range that expires when the sealed transaction commits, if any. */
+    /**
+     * Returns the range of store keys to delete because the committing transaction moves them out of retention; empty
+     * if there is none.
+     */
     Optional<KeyRange> expiredRange(TransactionalStore store);
 
     /**

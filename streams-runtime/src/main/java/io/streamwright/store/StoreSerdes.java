@@ -44,9 +44,10 @@ public final class StoreSerdes<K, V> {
     }
 
     /**
-     * Takes the serdes that the store was given, or the configured defaults.
+     * Creates a store's serdes from those in {@code spec}, falling back to the configured defaults.
      *
-     * @throws ConfigException if it was given none and there is no default
+     * @param topic the topic name passed to the serdes
+     * @throws ConfigException if {@code spec} lacks a serde and there is no default
      */
     @SuppressWarnings("unchecked") // Default serdes of the wrong type fail with a clear message when used.
     public static <K, V> StoreSerdes<K, V> of(StoreSpec<?> spec, String topic, StateStoreContext context) {
@@ -88,7 +89,10 @@ public final class StoreSerdes<K, V> {
         return bytes == null ? null : bytes.clone();
     }
 
-    /** Returns a value in the store's layout; null if the serializer returns null, which deletes the key. */
+    /**
+     * Serializes a value and prepends the headers and timestamp, if the store keeps them. Returns null if the
+     * serializer does, which deletes the key.
+     */
     byte @Nullable [] stored(V value, long timestamp, @Nullable Headers headers) {
         byte[] bytes = values.serialize(store, topic, headers, value);
         return bytes == null
@@ -105,7 +109,12 @@ public final class StoreSerdes<K, V> {
         return readKey(key, null, LogRecord.NO_HEADERS);
     }
 
-    /** Deserializes a key with the headers of its stored value, or with those of its deletion. */
+    /**
+     * Deserializes a key. In a store with headers, the deserializer gets the headers of the entry.
+     *
+     * @param stored the entry's stored value, which includes its headers; null if the key is absent or deleted
+     * @param ofDeletion the headers to use if {@code stored} is null
+     */
     K readKey(Bytes key, byte @Nullable [] stored, Header[] ofDeletion) {
         K read = keys.deserialize(
                 store, topic, headers(stored, ofDeletion), key.get().clone());
@@ -122,7 +131,12 @@ public final class StoreSerdes<K, V> {
         return values.deserialize(store, topic, null, value.clone());
     }
 
-    /** Deserializes a value in the store's layout; null if there is none, or the deserializer returns null. */
+    /**
+     * Deserializes a stored value; returns null if {@code stored} is null or the deserializer returns null.
+     *
+     * @param shape combines the value with its timestamp and headers into the result, such as a {@code
+     *     ValueAndTimestamp}
+     */
     <S> @Nullable S read(byte @Nullable [] stored, ValueShape<V, S> shape) {
         if (stored == null) {
             return null;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         implements TimeOrderedBuffer<K, V>, TransactionalStore.Follower {
     private final BufferStoreSpec<K, V> spec;
-    /** Built lazily. */
+    /** The index of the buffered updates by time, in eviction order; null until it is first needed. */
     private @Nullable TimeOrder order;
 
     SuppressionBuffer(BufferStoreSpec<K, V> spec) {

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
-/** Adapts a logged store of an active or standby task to the changelog follower. */
+/**
+ * Exposes a store of an active or standby task to the {@code ChangelogFollower}, which restores it from its changelog.
+ */
 public final class TaskReplica implements Replica {
     private final TaskStores stores;
     private final OpenStore store;
@@ -70,7 +72,10 @@ public final class TaskReplica implements Replica {
         stores.restore(name(), fetched.records(), fetched.nextOffset());
     }
 
-    /** Clears the store, or throws if it may hold the last copy of committed changes. */
+    /**
+     * Empties a store that no longer matches its changelog, so that it is restored from scratch. Throws instead if the
+     * store may hold the only remaining copy of committed changes.
+     */
     @Override
     public void clear(Divergence divergence) {
         if (divergence.kind() == Divergence.Kind.TRUNCATED) {

@@ -36,12 +36,12 @@ import org.slf4j.LoggerFactory;
 /**
  * The stores of one task, which commit and roll back together.
  *
- * <p>A transaction's writes stay in in-memory overlays until it commits. A store's committed content therefore always
+ * <p>A transaction's writes are buffered in memory until it commits. A store's committed content therefore always
  * matches a committed changelog offset, and the cost of a rollback is independent of the state size.
  *
- * <p>For each transaction, write to the stores, then call {@link #writeChanges}, {@link #seal} and, once the log has
- * committed, {@link #commit}. {@link #rollback} is allowed at any point. The next transaction may start writing after
- * {@code seal}.
+ * <p>For each transaction, write to the stores, then call {@link #writeChanges}, {@link #seal} to end its writes and,
+ * once the producer has committed, {@link #commit}. {@link #rollback} is allowed at any point. The next transaction may
+ * start writing after {@code seal}.
  *
  * <p>Confined to the task's thread.
  */
@@ -60,7 +60,7 @@ public final class TaskStores implements AutoCloseable {
     private final Map<String, RestoreThrough> restoredThrough = new HashMap<>();
     private final Map<String, Runnable> feedClosers = new HashMap<>();
     private final TaskView view;
-    /** Whether a sealed transaction awaits commit or rollback. */
+    /** Whether a transaction has started to commit, and its writes have not been applied or rolled back yet. */
     private boolean sealed;
 
     private long sealedAtMs;
@@ -83,7 +83,7 @@ public final class TaskStores implements AutoCloseable {
         return open(options, new Owner("state of task " + options.taskId()));
     }
 
-    /** Opens standalone stores, which are not confined to one thread. */
+    /** Opens stores for use outside a task, as in users' unit tests. They are not confined to one thread. */
     static TaskStores openAlone(TaskStoresOptions options) {
         return open(options, Owner.ofWhoeverHolds("stores beside task " + options.taskId()));
     }
@@ -238,7 +238,13 @@ public final class TaskStores implements AutoCloseable {
         restoredThrough.put(named(store).name(), through);
     }
 
-    /** Also registers how to close the restoring processor, which must not outlive the instance of a custom store. */
+    /**
+     * Registers a callback that restores a store by running its changelog records through a processor instead of
+     * copying them.
+     *
+     * @param closeFeed closes that processor; run before a reset replaces the instance of a custom store, which the
+     *     processor must not outlive
+     */
     public void restoreThrough(String store, RestoreThrough through, Runnable closeFeed) {
         restoreThrough(store, through);
         feedClosers.put(store, closeFeed);
@@ -247,7 +253,7 @@ public final class TaskStores implements AutoCloseable {
     /** Restores a store by processing changelog records. Called on the thread that owns the stores. */
     @FunctionalInterface
     public interface RestoreThrough {
-        /** Processes the next batch. */
+        /** Processes the next batch of changelog records, writing the results to the store being restored. */
         void take(FetchedRecords fetched);
     }
 
@@ -291,23 +297,35 @@ public final class TaskStores implements AutoCloseable {
         rollback(); // stores may have written while closing or opening
     }
 
-    /** Returns a store's checkpoint; empty for a new store. */
+    /**
+     * Returns the changelog topic id, time and end offset at which a store was last known to be up to date; empty for a
+     * new store.
+     */
     public Optional<Checkpoint> checkpoint(String store) {
         return named(store).checkpoints().current();
     }
 
-    /** Records that a store was compared with its changelog. */
+    /**
+     * Saves the topic id, time and end offset at which a store was found consistent with its changelog. Later restores
+     * use them to decide whether the store must be rebuilt.
+     */
     public void checkpoint(String store, Checkpoint checkpoint) {
         owner.check();
         view.write(() -> named(store).checkpoints().verified(checkpoint));
     }
 
-    /** Notes the partition time that the open transaction has reached, for a store that is restored from this input. */
+    /**
+     * Records the partition time (highest record timestamp) that the open transaction has reached on {@code input}. The
+     * commit saves it with each store that is restored by reprocessing that partition.
+     */
     public void notePartitionTime(TopicPartition input, long time) {
         checkpointsOf(input).forEach(checkpoints -> checkpoints.notePartitionTime(time));
     }
 
-    /** Returns the partition time at the position of the store that is restored from an input; negative if unknown. */
+    /**
+     * Returns the partition time (highest record timestamp) saved with the store that is restored by reprocessing
+     * {@code input}, as of that store's offset; negative if unknown.
+     */
     public long partitionTime(TopicPartition input) {
         return checkpointsOf(input)
                 .mapToLong(Checkpointer::partitionTime)
@@ -402,22 +420,24 @@ public final class TaskStores implements AutoCloseable {
     }
 
     /**
-     * Applies the sealed transaction's changes and advances the stores' positions, atomically across the task's
-     * persistent stores.
+     * Applies the writes of the transaction that has just committed and advances the stores' changelog offsets,
+     * atomically across the task's persistent stores.
      *
      * @param nextOffsets the offset after the transaction's last record, by partition; partitions other than the task's
      *     changelogs are ignored
-     * @throws IllegalStateException if no transaction is sealed
-     * @throws StoreInvariantException if a position would decrease
+     * @throws IllegalStateException if {@code seal} was not called for the transaction
+     * @throws StoreInvariantException if a store's changelog offset would decrease
      */
     public void commit(Map<TopicPartition, Long> nextOffsets) {
         commit(Map.of(), nextOffsets);
     }
 
     /**
-     * Like {@link #commit(Map)}, and also updates the position reported in query results.
+     * Applies the writes of the transaction that has just committed, like {@link #commit(Map)}, and also updates the
+     * input position reported in query results.
      *
      * @param consumed the committed offset of each input partition
+     * @param nextOffsets the offset after the transaction's last record, by changelog partition
      */
     public void commit(Map<TopicPartition, Long> consumed, Map<TopicPartition, Long> nextOffsets) {
         // An empty transaction never reaches the log, so it does not show that the task still owns its changelogs.
@@ -494,7 +514,10 @@ public final class TaskStores implements AutoCloseable {
                 new TreeSet<>(places));
     }
 
-    /** Returns the committed content, for other threads. */
+    /**
+     * Returns the view through which other threads, such as those of interactive queries, read the stores' committed
+     * content.
+     */
     public TaskView view() {
         return view;
     }

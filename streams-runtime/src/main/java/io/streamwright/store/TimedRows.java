@@ -59,9 +59,10 @@ final class TimedRows extends TransactionalStore {
     }
 
     /**
-     * Opens the store and its index, rebuilding the index if necessary.
+     * Opens a timestamped store and its index by timestamp, rebuilding the index if necessary.
      *
-     * @param values a layout with timestamps
+     * @param values the format of the stored values, which must include timestamps
+     * @param owner checks that only the task's thread uses the store
      * @param consumed supplies the task's committed input offsets
      */
     static TimedRows open(

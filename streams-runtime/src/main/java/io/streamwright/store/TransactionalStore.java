@@ -161,13 +161,19 @@ public class TransactionalStore implements StoreBytes {
         return track(changes, committed.iterate(range, forward), forward);
     }
 
-    /** Iterates over the open transaction's writes alone, for a caller that knows that nothing older matters. */
+    /**
+     * Iterates over only the open transaction's writes in a range. The caller must know that no earlier transaction
+     * wrote an entry that it needs.
+     */
     MergedIterator iterateOpen(KeyRange range, boolean forward) {
         check();
         return track(open.slice(range, forward), CopiedEntries.none(), forward);
     }
 
-    /** Returns a number that changes whenever {@link #valueBeforeOpen} may have. */
+    /**
+     * Returns a counter that increases when a commit starts and at each rollback or restore. Results of {@link
+     * #valueBeforeOpen} may be cached while it stays the same.
+     */
     long generation() {
         return generation;
     }
@@ -178,7 +184,10 @@ public class TransactionalStore implements StoreBytes {
         return iterator;
     }
 
-    /** Finds the entry without scanning the range, except to skip uncommitted deletions. */
+    /**
+     * Returns the first entry of a range, or the last if {@code forward} is false; null if there is none. Does not scan
+     * the range, except to skip uncommitted deletions.
+     */
     @Override
     public @Nullable KeyValue<Bytes, byte[]> nearest(KeyRange range, boolean forward) {
         check();
@@ -292,7 +301,10 @@ public class TransactionalStore implements StoreBytes {
         return written;
     }
 
-    /** Makes the open transaction the committing one. */
+    /**
+     * Called when a commit starts: sets the open transaction's writes aside, still readable, until the outcome is
+     * known, and starts an empty write buffer for the next transaction.
+     */
     void seal() {
         generation++;
         committing = open;
@@ -406,7 +418,10 @@ public class TransactionalStore implements StoreBytes {
             });
         }
 
-        /** Evicts excess entries without writing tombstones. There is an excess only if the capacity was lowered. */
+        /**
+         * Returns the update for a batch of restored changelog records, extended to evict the least recently used
+         * entries beyond the capacity. These evictions write no tombstones, and occur only if the capacity was lowered.
+         */
         @Override
         List<StoreUpdate> restoring(StoreUpdate update) {
             Map<Bytes, byte @Nullable []> changes = new LinkedHashMap<>();

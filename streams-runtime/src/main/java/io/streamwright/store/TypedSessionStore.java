@@ -175,8 +175,11 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     }
 
     /**
-     * Bounds the ends of the sessions that start up to a time, so that a search does not read a whole retained backlog.
-     * Sessions from before the store began to retain end within one retention of its oldest time.
+     * Returns an upper bound on the end time of sessions that start at or before {@code latestStartMs}, so that a
+     * search need not scan all later sessions.
+     *
+     * <p>The bound uses the longest session written while the store keeps sessions beyond its retention period.
+     * Sessions written before that end within one retention period of the oldest time kept.
      */
     private long latestEndMs(Binding<K, V> binding, long latestStartMs) {
         WindowHeader header = header(binding);

@@ -30,9 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class TypedStore<K, V> implements StateStore {
     private final StoreSpec<?> spec;
-    /** Null before opening and after closing. */
+    /** The underlying byte store and the serdes; null before opening and after closing. */
     private @Nullable Binding<K, V> binding;
-    /** Null in a task, which opens, commits and closes its stores itself. */
+    /**
+     * Opens, commits and closes the storage of a store used outside a task, as in unit tests. Null in a task, which
+     * does that itself.
+     */
     private @Nullable Standalone standalone;
 
     protected TypedStore(StoreSpec<?> spec) {
@@ -51,7 +54,11 @@ public abstract class TypedStore<K, V> implements StateStore {
         return spec;
     }
 
-    /** Opens the store on the bytes of a task. */
+    /**
+     * Opens this store on top of {@code bytes}, which holds its serialized entries.
+     *
+     * @param serdeTopic the topic name passed to the serdes
+     */
     final void open(StoreBytes bytes, String serdeTopic, StateStoreContext context) {
         binding = new Binding<>(bytes, StoreSerdes.<K, V>of(spec, serdeTopic, context), context.taskId());
         opened(bytes);
@@ -68,7 +75,10 @@ public abstract class TypedStore<K, V> implements StateStore {
         };
     }
 
-    /** Opens another kind of store on the same bytes, with the same serdes. */
+    /**
+     * Opens {@code other} as a second view of this store's entries with the same serdes, such as a view without
+     * headers, and returns it.
+     */
     final <T extends TypedStore<K, V>> T sharingEntries(T other) {
         Binding<K, V> ours = binding();
         ((TypedStore<K, V>) other).binding = ours;
@@ -116,8 +126,8 @@ public abstract class TypedStore<K, V> implements StateStore {
     }
 
     /**
-     * Opens the store in the task of the custom store that wraps it, or else as a standalone store. Does nothing if it
-     * is open.
+     * Opens this built-in store unless it is open already. If a custom store in a task wraps it, it joins that task's
+     * transactions; otherwise it gets storage of its own, as in unit tests.
      */
     @Override
     public void init(StateStoreContext context, StateStore root) {

@@ -47,13 +47,19 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     private final Map<String, Long> retainedByHolder = new HashMap<>();
     private long retainedFromMs = WindowHeader.NOT_RETAINED;
 
-    /** Set when the store opens. */
+    /** The mapping from windowed keys to storage keys and segments; null until the store opens. */
     private @Nullable WindowLayout layout;
-    /** Caches the last header written, which is read several times per record. */
+    /**
+     * Caches the last written value of the store's metadata entry, which holds its stream time and is read several
+     * times per record.
+     */
     private @Nullable WindowHeader writtenHeader;
 
     private byte @Nullable [] writtenHeaderBytes;
-    /** The time of the latest window before the open transaction, and the generation in which that was read. */
+    /**
+     * The highest window start (or session end) written before the open transaction. A scan of later windows needs only
+     * that transaction's writes. Valid while {@code earlierWindowsGeneration} equals the byte store's change counter.
+     */
     private long earlierWindowsMs;
 
     private long earlierWindowsGeneration = -1;
@@ -72,7 +78,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     /** Returns the changelog key of a serialized key in a window. */
     abstract byte[] windowKey(byte[] key, Window window);
 
-    /** Writes a row into a window. */
+    /** Writes a serialized key and value for the given window or session; a row without a value is a deletion. */
     abstract void putRow(Row<K, V> row, Window window);
 
     @Override
@@ -128,10 +134,10 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     }
 
     /**
-     * Writes or deletes a window. Returns false, and writes nothing, if the window has expired.
+     * Writes or deletes a key's value in one window. Returns false, and writes nothing, if the window has expired.
      *
-     * @param header the store's header before the write
-     * @param windowKey the key in changelog format
+     * @param header the store's metadata entry, with its stream time, as of before the write
+     * @param windowKey the windowed key in changelog format
      */
     final boolean put(Binding<K, V> binding, WindowHeader header, byte[] windowKey, Row<K, V> row) {
         long timeMs = spec.form().timeOf(windowKey);
@@ -179,6 +185,8 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     /**
      * Returns the key ranges to scan for a range of window times. Windows kept beyond the retention period can be any
      * number of segments apart, so a long time range omits empty segments.
+     *
+     * @param ofTimes computes the key ranges for all or part of {@code times}
      */
     final List<KeyRange> ranges(Binding<K, V> binding, Times times, Function<Times, List<KeyRange>> ofTimes) {
         if (times.fromMs > times.toMs
@@ -200,7 +208,13 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         return ranges;
     }
 
-    /** Opens all ranges now, so that the iterator sees the store as it is now. */
+    /**
+     * Opens an iterator for each key range and returns them in iteration order. All are opened at once, so that later
+     * writes affect none of them.
+     *
+     * @param times the window times that the ranges cover
+     * @param ascending the key ranges in ascending order
+     */
     final List<StoreIterator> open(Binding<K, V> binding, Times times, List<KeyRange> ascending, boolean forward) {
         List<StoreIterator> opened = new ArrayList<>(ascending.size());
         for (int index = 0; index < ascending.size(); index++) {
@@ -228,7 +242,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         return binding.serdes().readKey(Bytes.wrap(layout().keyOf(stored)), value, LogRecord.NO_HEADERS);
     }
 
-    /** An inclusive range of window times. */
+    /** An inclusive range of window start times, or of session end times. */
     record Times(long fromMs, long toMs) {
         boolean contain(long timeMs) {
             return fromMs <= timeMs && timeMs <= toMs;

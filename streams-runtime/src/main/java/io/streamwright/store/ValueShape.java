@@ -9,13 +9,17 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between the parts of a row and the value type of a public store interface.
+ * Converts between an entry's value, timestamp and headers and the type in which a store interface combines them, such
+ * as {@code ValueAndTimestamp}.
  *
- * @param <V> the bare values
- * @param <S> the values that users put and get
+ * @param <V> the value type without timestamp or headers
+ * @param <S> the type that users put and get
  */
 interface ValueShape<V, S> {
-    /** Builds a user's value; {@code headers} is null if the store keeps none. */
+    /**
+     * Combines a value, timestamp and headers into the type that the store returns to users. {@code headers} is null if
+     * the store keeps none.
+     */
     @Nullable
     S wrap(@Nullable V value, long timestamp, @Nullable Headers headers);
 

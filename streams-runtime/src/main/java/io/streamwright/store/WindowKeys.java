@@ -23,11 +23,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts between store keys and changelog keys for window and session stores, applying the retention. */
 record WindowKeys(WindowLayout layout) implements StoreKeys {
-    /** The last header of a changelog record that was written while windows were kept beyond the retention. */
+    /**
+     * The name of the changelog record header that holds the oldest window time still kept, so that a restore keeps the
+     * same windows. It is added as the last header, and only while the store keeps windows beyond its retention period.
+     */
     private static final String RETAINED_FROM = "streamwright.retainedFrom";
 
     /**
-     * Returns a converter for the store's existing layout.
+     * Returns the converter between store keys and changelog keys for a window or session store, matching the key
+     * format of any data already in {@code store}.
      *
      * @throws StoreInvariantException if the data was written by another type of store
      */

@@ -9,7 +9,10 @@ package io.streamwright.task;
  * <p>Confined to the task's thread.
  */
 final class CacheLimit {
-    /** The size of a first flush that measures the cost of an update. */
+    /**
+     * The number of cached table updates that triggers a small first flush, which is timed to learn how long forwarding
+     * an update takes.
+     */
     private static final long PROBE_UPDATES = 32;
 
     private final long budgetMs;
@@ -21,8 +24,9 @@ final class CacheLimit {
     }
 
     /**
-     * Resets the limit. With a short commit interval, a small first flush measures the cost of an update. That flush is
-     * omitted for a long interval, which asks for few updates, and for 0, which needs none.
+     * Resets the limit on cached table updates. With a short commit interval it starts low, so that an early flush
+     * measures the cost of an update. It starts unlimited for a long interval, by which the user asks for fewer emitted
+     * updates, and for 0, which flushes after every record anyway.
      */
     void restart(long commitIntervalMs) {
         boolean probes = commitIntervalMs > 0 && commitIntervalMs <= Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS;
@@ -34,8 +38,8 @@ final class CacheLimit {
     }
 
     /**
-     * Adjusts the limit to the duration of a flush. One that finished in time never lowers it, since a small flush is
-     * mostly overhead.
+     * Adjusts the limit on cached table updates after a flush forwarded {@code updates} of them in {@code elapsedMs}. A
+     * flush within a tenth of the transaction timeout never lowers the limit, since a small flush is mostly overhead.
      */
     void flushed(long updates, long elapsedMs) {
         if (updates > 0) {

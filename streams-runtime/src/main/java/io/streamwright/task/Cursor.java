@@ -19,10 +19,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class Cursor implements CurrentRecord {
-    /** Shared, so callers must copy it before keeping it. */
+    /**
+     * The empty headers returned when there is no current record. The instance is shared, so callers must copy it
+     * before keeping it.
+     */
     private static final Headers NO_HEADERS = new RecordHeaders();
 
-    /** Replaced for each record: storing a reference into a long-lived object costs a memory fence with G1. */
+    /**
+     * Holds the current record and topology node. A new holder is allocated for each input record, because storing a
+     * reference into a long-lived object costs a memory fence with G1.
+     */
     private Frame frame = new Frame();
 
     /** Moves to a record that is about to be deserialized. */
@@ -50,7 +56,7 @@ final class Cursor implements CurrentRecord {
         frame.timestamp = timestamp;
     }
 
-    /** Returns the current node; null outside the graph. */
+    /** Returns the source, processor or sink that is running; null if none is. */
     @Nullable
     GraphNode node() {
         return frame.node;
@@ -97,7 +103,10 @@ final class Cursor implements CurrentRecord {
         return frame.inputTimestamp;
     }
 
-    /** Returns the origin of the buffered record being forwarded; null for the current input record. */
+    /**
+     * Returns which earlier input record caused the cached or buffered result that is being forwarded; null if no such
+     * result is being forwarded.
+     */
     @Nullable
     Elsewhere elsewhere() {
         return frame.elsewhere;
@@ -175,7 +184,10 @@ final class Cursor implements CurrentRecord {
         private long timestamp = -1;
         private @Nullable Record<?, ?> record;
         private @Nullable GraphNode node;
-        /** The origin of a buffered record that is being forwarded; null for the current input record. */
+        /**
+         * Identifies the earlier input record that caused the cached or buffered result being forwarded; null if no
+         * such result is being forwarded.
+         */
         private @Nullable Elsewhere elsewhere;
     }
 }

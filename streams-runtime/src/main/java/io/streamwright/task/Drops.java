@@ -39,7 +39,11 @@ final class Drops {
         this.clockMs = clockMs;
     }
 
-    /** Counts a drop, and returns the count of its operator and reason if a warning is due; otherwise 0. */
+    /**
+     * Counts a record that the processor {@code node} dropped, and rate-limits the warnings about it.
+     *
+     * @return the number of drops so far for this processor and reason if the caller should log a warning; otherwise 0
+     */
     long count(String node, DropReason reason) {
         total++;
         var site = new DropSite(node, reason.name().toLowerCase(Locale.ROOT));
@@ -53,8 +57,11 @@ final class Drops {
     }
 
     /**
-     * Returns the dead letter of a late record, unless none is wanted or its input record has one already. A result that
-     * was cached or buffered has lost the bytes of its input record, so its dead letter has only the headers.
+     * Builds the dead letter for the current record, which the processor {@code node} dropped as late. A result that
+     * was cached or buffered has lost the bytes of its input record, so its dead letter has only headers.
+     *
+     * @param detail why the record is late, for the message header
+     * @return empty if no topic for late records is configured, or the input record already has a dead letter
      */
     @SuppressWarnings("ReferenceEquality") // the same fetched record, late for several windows
     Optional<ProducerRecord<byte[], byte[]>> deadLetter(String node, Cursor cursor, String detail) {

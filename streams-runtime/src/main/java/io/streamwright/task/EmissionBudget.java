@@ -13,7 +13,10 @@ final class EmissionBudget {
     private static final int MAX_RESULTS = 10_000;
     private static final long MAX_DURATION_MS = 1_000;
 
-    /** Fewer results are not split just because a buffer is full, so that ordinary output keeps its order. */
+    /**
+     * The number of results that operators may emit before a full cache or output buffer postpones the rest to the next
+     * transaction. This keeps ordinary, small output in order.
+     */
     private static final int SMALL_EMISSION = 64;
 
     private final long maxDurationMs;
@@ -36,7 +39,10 @@ final class EmissionBudget {
         results = 0;
     }
 
-    /** Returns whether another result fits. The first one always does. */
+    /**
+     * Returns whether an operator may emit one more result for the current input record or commit, and counts it if so.
+     * The first result is always allowed.
+     */
     boolean takeResult() {
         if (results == 0) {
             startMs = clockMs.getAsLong();

@@ -3,7 +3,12 @@ package io.streamwright.task;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A node's current call of {@code forward}, with the work that descendants have deferred to its end. Owner: the task. */
+/**
+ * Tracks a processor's running call of {@code forward}, so that downstream nodes can postpone work until the record has
+ * been passed to all of its children.
+ *
+ * <p>Confined to the task's thread.
+ */
 final class ForwardCall {
     private final NavigableMap<Integer, Runnable> deferred = new TreeMap<>();
     private boolean active;
@@ -12,7 +17,12 @@ final class ForwardCall {
         active = true;
     }
 
-    /** Defers work for the node at a position of the topology. Returns false if no call is active. */
+    /**
+     * Postpones {@code work} to the end of the running {@code forward} call. Returns false, and keeps nothing, if no
+     * call is running.
+     *
+     * @param position the index of the requesting node in the sub-topology; work with a lower index runs first
+     */
     boolean defer(int position, Runnable work) {
         if (active) {
             deferred.put(position, work);
@@ -20,14 +30,20 @@ final class ForwardCall {
         return active;
     }
 
-    /** Runs the deferred work, upstream first. It may defer more for nodes further down. */
+    /**
+     * Runs the work that nodes postponed to the end of this {@code forward} call, upstream nodes first. That work may
+     * postpone more for nodes further downstream.
+     */
     void runDeferred() {
         while (!deferred.isEmpty()) {
             deferred.pollFirstEntry().getValue().run();
         }
     }
 
-    /** Ends the call. Work is left only after a failure, which rewinds the task. */
+    /**
+     * Marks the {@code forward} call as finished, and discards postponed work that has not run. There is such work only
+     * after a failure, which rolls the task back.
+     */
     void end() {
         active = false;
         if (!deferred.isEmpty()) {

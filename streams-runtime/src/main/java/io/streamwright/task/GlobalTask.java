@@ -47,7 +47,10 @@ import org.apache.kafka.common.serialization.Serdes;
  * <p>Owner: the loop that reads global topics. {@link #readOnly} alone may be called by any thread.
  */
 public final class GlobalTask implements TaskDefinition.GlobalStores, AutoCloseable {
-    /** Cannot collide with a user store, whose name is part of a topic name and so has no spaces. */
+    /**
+     * The name prefix of the internal stores that hold the consumed offsets of global topics. It cannot collide with a
+     * user store, whose name is part of a topic name and so has no spaces.
+     */
     private static final String POSITIONS = "offsets of global topics ";
 
     private static final int RECORDS_PER_STEP = 1_000;
@@ -100,7 +103,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         }
     }
 
-    /** Merges the parts into one sub-topology. */
+    /** Merges the sub-topologies of the individual global stores into one. */
     private static SubTopology whole(List<SubTopology> parts) {
         List<TopologyNode> nodes = new ArrayList<>();
         Set<String> stores = new HashSet<>();
@@ -217,7 +220,8 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     }
 
     /**
-     * Starts the processors that have had no record, and commits writes that no record caused.
+     * Initializes the global stores' processors that are not running yet, and commits store writes made outside record
+     * processing, such as in {@code init}.
      *
      * @return whether there were such writes
      * @throws StreamsException if a processor fails; uncommitted writes are rolled back
@@ -238,7 +242,11 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         }
     }
 
-    /** Commits all writes atomically, and returns whether there were any. */
+    /**
+     * Commits all writes to the global stores atomically, and returns whether there were any.
+     *
+     * @param reached the next offset to read in each partition that has advanced
+     */
     private boolean commit(Map<TopicPartition, Long> reached) {
         if (!context.stores().hasChanges()) {
             return false;
@@ -270,12 +278,12 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         }
     }
 
-    /** Returns the committed content, for other threads. */
+    /** Returns the view through which other threads query the committed content of the global stores. */
     public TaskView view() {
         return context.stores().view();
     }
 
-    /** Opens the stores to queries and tasks. */
+    /** Marks the global stores as restored, so that queries and tasks may read them. */
     public void caughtUp() {
         inUse = true;
         view().catchUpTo(consumed);

@@ -48,7 +48,10 @@ abstract class GraphNode {
     /** Processes a record depth first, returning after all descendants have processed the results. */
     abstract void process(Record<@Nullable Object, @Nullable Object> record);
 
-    /** Forwards the results that are due or cached, for a commit. */
+    /**
+     * Forwards the results that this node must emit before a commit: cached table updates, and results that event time
+     * has made due, such as closed windows.
+     */
     void emitPending() {
         time.advance();
     }

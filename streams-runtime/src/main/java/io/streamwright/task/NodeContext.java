@@ -159,7 +159,10 @@ final class NodeContext
         cursor.record(before);
     }
 
-    /** Checked before anything changes, so that a caller who catches the exception leaves the task intact. */
+    /**
+     * Throws {@code IllegalStateException} unless called on the task's thread. Call it before changing anything, so
+     * that user code that catches the exception leaves the task intact.
+     */
     private void checkThread() {
         if (Thread.currentThread() != thread) {
             throw new IllegalStateException("processor " + node.name() + " used its context from thread "
@@ -315,7 +318,12 @@ final class NodeContext
                 .schedule(node, type, first, OptionalLong.of(startTime.toEpochMilli()), intervalMs, punctuator);
     }
 
-    /** Throws for the processor of a global store, which belongs to no task. */
+    /**
+     * Throws {@code UnsupportedOperationException} if this is the processor of a global store, which belongs to no
+     * task.
+     *
+     * @param what the unavailable feature, for the message
+     */
     private void requireTask(String what) {
         if (taskId().equals(TaskEnvironment.GLOBAL)) {
             throw new UnsupportedOperationException(

@@ -109,7 +109,7 @@ final class ProcessorGraph {
         nodes.values().forEach(GraphNode::init);
     }
 
-    /** Forwards the operators' pending results, parents before children. */
+    /** Makes each node forward its cached table updates and due results before a commit, parents before children. */
     void emitPending() {
         task.cursor().enterWithoutRecord(task.workTimeMs());
         nodes.values().forEach(GraphNode::emitPending);

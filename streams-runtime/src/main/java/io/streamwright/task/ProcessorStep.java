@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one processor. An instance lives from {@link #init} to {@link #close}: its fields are not transactional, so each
- * rewind recreates it.
+ * The graph node that runs one processor. A processor instance lives from {@link #init} to {@link #close}: its fields
+ * are not transactional, so it is recreated whenever the task rolls back to its last commit.
  *
  * <p>Confined to the task's thread.
  */

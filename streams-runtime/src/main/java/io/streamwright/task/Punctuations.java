@@ -15,17 +15,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The punctuations that a task's processors have scheduled.
  *
- * <p>A punctuation runs once however many intervals have passed, and stays aligned to its original schedule. After a
- * rewind, a processor's nth schedule gets the due time that its nth schedule had at the last commit. Schedules created
- * in {@code init} also continue after a restart, because their due times are committed with the offsets.
+ * <p>A punctuation runs once however many intervals have passed, and stays aligned to its original schedule. When a
+ * rollback recreates a processor, its nth call of {@code schedule} gets the due time that its nth schedule had at the
+ * last commit. Schedules created in {@code init} also continue after a restart, because their due times are committed
+ * with the offsets.
  *
  * <p>Confined to the task's thread.
  */
 final class Punctuations {
-    /** Offset metadata has a size limit. */
+    /**
+     * The maximum number of punctuations whose due times are saved in the committed offset metadata, which has a size
+     * limit.
+     */
     private static final int MAX_SAVED = 64;
 
-    /** A more frequent punctuation that did nothing is not worth a commit; after a restart it runs once at once. */
+    /**
+     * The shortest interval at which a wall-clock punctuation's next due time is committed even if the transaction is
+     * otherwise empty. A more frequent one is not worth that commit; after a restart it runs once immediately.
+     */
     private static final long ALWAYS_SAVED_INTERVAL_MS = 60_000;
 
     private final List<Schedule> schedules = new ArrayList<>();
@@ -35,7 +42,10 @@ final class Punctuations {
     private Map<String, Long> committedDueTimes = Map.of();
     private long nextStreamTime = Long.MAX_VALUE;
 
-    /** The committed due times, while the processors are initialized. */
+    /**
+     * The punctuation due times read from the committed offset metadata. Non-null only while the processors' {@code
+     * init} methods run.
+     */
     private @Nullable SavedTimes restored;
 
     /**
@@ -80,7 +90,7 @@ final class Punctuations {
         refreshNextStreamTime();
     }
 
-    /** Returns whether a stream-time punctuation is due; one comparison, for every record. */
+    /** Returns whether a stream-time punctuation is due. Called for every record, so it costs only one comparison. */
     boolean isStreamTimeDue(long streamTime) {
         return streamTime >= nextStreamTime;
     }
@@ -108,7 +118,10 @@ final class Punctuations {
         refreshNextStreamTime();
     }
 
-    /** Records the due times at the end of a transaction. The next one may advance them before it has committed. */
+    /**
+     * Takes a snapshot of the punctuations' due times when a commit starts, because the next transaction may advance
+     * them before that commit completes.
+     */
     void seal() {
         sealedDueTimes = new HashMap<>();
         for (Schedule schedule : schedules) {
@@ -116,7 +129,10 @@ final class Punctuations {
         }
     }
 
-    /** Makes the due times recorded by {@link #seal} the ones that apply after a rollback. */
+    /**
+     * Notes a successful commit: from now on, a rollback returns the punctuations to the due times that {@link #seal}
+     * captured when that commit started.
+     */
     void commit() {
         committedDueTimes = sealedDueTimes;
     }
@@ -131,7 +147,13 @@ final class Punctuations {
         }
     }
 
-    /** Adds the due times to a commit, which may be empty otherwise. */
+    /**
+     * Adds the due times of the punctuations scheduled in {@code init} to {@code saved}, which is committed as offset
+     * metadata.
+     *
+     * @param transactionIsEmpty whether the transaction processed and wrote nothing; frequent wall-clock punctuations
+     *     then keep their previously saved time, so that they cause no commit
+     */
     void save(SavedTimes saved, boolean transactionIsEmpty) {
         for (Schedule schedule :
                 schedules.stream().filter(any -> any.durable).limit(MAX_SAVED).toList()) {

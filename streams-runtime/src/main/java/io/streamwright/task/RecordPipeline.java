@@ -39,12 +39,15 @@ import org.slf4j.LoggerFactory;
 final class RecordPipeline implements TransactionParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(RecordPipeline.class);
 
-    /** Records in a prefetch, and between two checks of the stores' uncommitted size. */
+    /**
+     * The number of input records whose store entries are prefetched together, and that are processed between two
+     * checks of the size of uncommitted store writes.
+     */
     private static final int BATCH_RECORDS = 256;
 
     /**
-     * Records between two clock readings, once a whole batch has fitted into the turn. Reading the clock costs as much
-     * as a simple operator.
+     * The number of records between two checks of the deadline, once a whole batch of records has fitted into the
+     * task's time slice. Reading the clock costs as much as a simple operator.
      */
     private static final int FAST_CLOCK_STRIDE = 8;
 
@@ -151,8 +154,9 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     /**
-     * Returns whether more work may overlap the commit in flight. After a failure transactions run one at a time, so
-     * that attempts are counted exactly and an abort points to the records of one transaction.
+     * Returns whether the task may process more records while its previous transaction is still committing. After a
+     * failure transactions run one at a time, so that attempts are counted exactly and an abort points to the records
+     * of one transaction.
      */
     boolean mayOverlap() {
         return !isFull()
@@ -215,7 +219,12 @@ final class RecordPipeline implements TransactionParticipant {
         }
     }
 
-    /** Returns whether a whole batch was processed and the turn may continue. */
+    /**
+     * Processes up to {@code BATCH_RECORDS} queued records in timestamp order. Returns false if the task should stop
+     * for now, for example because input ran out, the deadline passed or a commit is needed.
+     *
+     * @param clockStride the number of records between two checks of {@code deadlineMs}
+     */
     private boolean processBatch(long nowMs, long deadlineMs, int clockStride) {
         boolean prefetches = context.stores().wantsPrefetch();
         int checkedQueues = -1;
@@ -310,7 +319,10 @@ final class RecordPipeline implements TransactionParticipant {
                 : Math.max(0, dueMs - context.environment().clock().nowMs());
     }
 
-    /** Returns in how many milliseconds there may be work without input; {@link Long#MAX_VALUE} if never. */
+    /**
+     * Returns the milliseconds until the next wall-clock punctuation or check of upstream tasks' event time, which are
+     * due even without input; {@link Long#MAX_VALUE} if there is neither.
+     */
     long untilTimerMs() {
         return Math.min(untilPunctuationMs(), time.needsSamples() ? EventTime.POLL_INTERVAL_MS : Long.MAX_VALUE);
     }

@@ -49,7 +49,10 @@ record SentRecordContext(Cursor cursor, Record<?, ?> record) implements RecordCo
         return raw == null ? null : raw.value();
     }
 
-    /** A buffered result has lost the bytes of its input record. */
+    /**
+     * Returns the serialized input record; null if there is none, or if the output is a cached or buffered result,
+     * whose input bytes are not kept.
+     */
     private @Nullable LogRecord raw() {
         return cursor.elsewhere() == null ? cursor.raw() : null;
     }

@@ -40,7 +40,10 @@ final class SinkStep extends GraphNode {
     private final Output output;
     private final RecordFaults faults;
 
-    /** Null unless the topic has a watermark. */
+    /**
+     * Tracks the timestamps that this sink writes to a repartition topic, from which downstream tasks derive their
+     * event time. Null if no downstream task needs them.
+     */
     private @Nullable OutputProgress progress;
 
     /**
@@ -96,7 +99,10 @@ final class SinkStep extends GraphNode {
         }
     }
 
-    /** Returns null if the topic name extractor failed and the exception handler dropped the record. */
+    /**
+     * Returns the topic to write a record to; null if the topic name extractor failed and the exception handler dropped
+     * the record.
+     */
     private @Nullable String topicOf(Record<@Nullable Object, @Nullable Object> record) {
         try {
             String topic = target.apply(record);
@@ -202,7 +208,10 @@ final class SinkStep extends GraphNode {
     @Override
     void close() {}
 
-    /** A held or rejected output record, with the context that the production exception handler gets. */
+    /**
+     * An output record that is buffered to be sent later or was rejected by the producer, with the input record's
+     * context for the production exception handler.
+     */
     private final class Send implements Runnable {
         private final String topic;
         private final @Nullable Integer partition;

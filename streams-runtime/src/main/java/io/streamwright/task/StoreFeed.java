@@ -34,11 +34,12 @@ final class StoreFeed {
     private long records;
 
     /**
-     * Builds the nodes. The processor is created later, by {@link #open()}.
+     * Builds the source and processor nodes that maintain a store. The processor instance is created later, by {@link
+     * #open()}.
      *
-     * @param part contains only the source and the processor
+     * @param part a sub-topology that contains only the source and the processor
      * @param handlers the exception handlers, whose dead letters are discarded
-     * @param defaultExtractor used if the source has no extractor
+     * @param defaultExtractor used if the source has no timestamp extractor
      */
     StoreFeed(SubTopology part, TaskContext context, RecordHandlers handlers, TimestampExtractor defaultExtractor) {
         this.context = context;

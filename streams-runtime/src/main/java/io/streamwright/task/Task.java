@@ -62,7 +62,10 @@ public final class Task {
 
     private static final Logger LOG = LoggerFactory.getLogger(Task.class);
 
-    /** The longest backoff that a closing task waits for. The id's next owner resolves an abandoned transaction. */
+    /**
+     * The longest backoff that a closing task waits for in order to retry a commit or abort. Otherwise the transaction
+     * is left to be resolved by the next producer with the task's transactional id.
+     */
     private static final long MAX_BACKOFF_WHILE_CLOSING_MS = 5_000;
 
     private static final long MAX_COMMIT_DELAY_MS = 1_000;
@@ -83,20 +86,31 @@ public final class Task {
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
 
-    /** Set in {@link TaskPhase#AWAITING_COMMIT}. */
+    /**
+     * An error that occurred while the previous transaction was committing, to be handled when that commit ends. Set in
+     * {@link TaskPhase#AWAITING_COMMIT}.
+     */
     private @Nullable DeferredError deferred;
 
-    /** Set in {@link TaskPhase#WRITING_DEAD_LETTERS}. */
+    /**
+     * The failure whose dead letters must be committed before it is reported. Set in {@link
+     * TaskPhase#WRITING_DEAD_LETTERS}.
+     */
     private @Nullable DeadLetters deadLetters;
 
-    /** The reported failure, until the worker takes it. */
+    /**
+     * The failure that stopped the task; null if there is none, or the stream thread has collected it with {@code
+     * takeFailure}.
+     */
     private @Nullable TaskFailure failure;
 
     /**
-     * Creates a task and opens its stores. Its first steps open the transactional id.
+     * Creates a task and opens its stores. The first calls of {@code step} initialize its transactional producer.
      *
-     * @param input the worker's reader, with the task's partitions assigned
-     * @param events posts the log's responses to the worker's mailbox; called by threads of the log
+     * @param input the stream thread's consumer, with the task's partitions assigned
+     * @param upstream reports how far in event time upstream tasks have written the repartition topics
+     * @param events hands the results of asynchronous calls, such as commits, to the task's stream thread; called by
+     *     threads of the log client
      * @param partitionCount returns a live view of the partition count of an output topic, which it may create
      */
     public Task(
@@ -155,7 +169,10 @@ public final class Task {
         }
     }
 
-    /** Lets the sinks be built before the transaction, which needs the finished pipeline. */
+    /**
+     * Writes an output record in the task's transaction. The sinks call this method because they must be built before
+     * the transaction object exists.
+     */
     private void append(
             TopicPartition partition,
             long timestamp,
@@ -182,7 +199,7 @@ public final class Task {
         }
     }
 
-    /** Handles a response of the log. */
+    /** Handles the result of an asynchronous call that the task's transaction made, such as a commit or an abort. */
     public void on(TransactionEvent event, long nowMs) {
         guarded(() -> event.deliver(nowMs), nowMs);
     }
@@ -236,7 +253,10 @@ public final class Task {
         return transaction.isReady() || (transaction.isCommitting() && pipeline.mayOverlap());
     }
 
-    /** Aborts a transaction that is too old for the log, or commits a full one. Returns whether it did either. */
+    /**
+     * Aborts the open transaction if it has exceeded the transaction timeout, or commits it if it has reached a size
+     * limit or a commit was requested. Returns whether it did either.
+     */
     private boolean endIfRequired(long nowMs) {
         if (!transaction.isOpen()) {
             return false;
@@ -256,18 +276,24 @@ public final class Task {
         return false;
     }
 
-    /** Returns when the work that {@link #commit} would commit started; {@link Long#MAX_VALUE} if it cannot commit. */
+    /**
+     * Returns the monotonic time at which work in the open transaction began; {@link Long#MAX_VALUE} if the task has no
+     * transaction that {@link #commit} could commit now.
+     */
     public long committableSinceMs() {
         return phase == TaskPhase.RUNNING && transaction.isOpen() ? transaction.workSinceMs() : NEVER;
     }
 
-    /** Starts the commit of the open transaction. See {@link #committableSinceMs}. */
+    /**
+     * Starts the commit of the open transaction without waiting for it to complete. {@link #committableSinceMs} tells
+     * whether there is such a transaction.
+     */
     public void commit(long nowMs) {
         context.requestCommit();
         guarded(() -> endIfRequired(nowMs), nowMs);
     }
 
-    /** Commits in the next step, including writes that a test made directly to a store. */
+    /** Makes the next call of {@code step} commit, including writes that a test made directly to a store. */
     public void requestCommit(long nowMs) {
         owner.check();
         if (transaction.isIdle()) {
@@ -295,7 +321,10 @@ public final class Task {
         return commitIntervalMs;
     }
 
-    /** Returns how long a due commit may be put off, which leaves most of the time until the transaction timeout. */
+    /**
+     * Returns how long a commit may be delayed beyond the commit interval: a quarter of the time then left until the
+     * transaction timeout, and at most a second.
+     */
     public long maxCommitDelayMs() {
         return Math.min(MAX_COMMIT_DELAY_MS, Math.max(0, settings.transactionTimeoutMs() - commitIntervalMs) / 4);
     }
@@ -366,7 +395,10 @@ public final class Task {
         }
     }
 
-    /** Dead letters are written before the failure is reported, because the report may stop the application. */
+    /**
+     * Aborts the transaction and reports {@code fault} to the stream thread. If it has dead letters, the report waits
+     * until they are written, because it may stop the application.
+     */
     private void abortAndReport(TaskFailure fault, long nowMs) {
         if (!fault.deadLetters().isEmpty() && (phase == TaskPhase.RUNNING || phase == TaskPhase.CLOSING)) {
             deadLetters = new DeadLetters(fault, transaction.counters().commits());
@@ -410,7 +442,7 @@ public final class Task {
         move(Event.FAILURE_REPORTED);
     }
 
-    /** Returns the failure that stopped the task, once. */
+    /** Returns and clears the failure that stopped the task; empty if there is none. */
     public Optional<TaskFailure> takeFailure() {
         Optional<TaskFailure> taken = Optional.ofNullable(failure);
         failure = null;
@@ -428,7 +460,7 @@ public final class Task {
 
     // ---- closing
 
-    /** Commits all work and closes, in later steps. */
+    /** Asks the task to commit all work and then close, which happens in later calls of {@code step}. */
     public void requestClose() {
         owner.check();
         closeRequested = true;
@@ -464,7 +496,10 @@ public final class Task {
         }
     }
 
-    /** Closes at once. Uncommitted work is dropped here, and on the log by the transactional id's next owner. */
+    /**
+     * Closes the task without committing. Uncommitted local work is dropped, and an open transaction is left to be
+     * aborted by the next producer with the task's transactional id.
+     */
     public void close() {
         owner.check();
         if (isClosed()) {
@@ -530,7 +565,7 @@ public final class Task {
         return context.drops().bySite();
     }
 
-    /** Returns a snapshot for other threads. */
+    /** Returns an immutable snapshot of the task's state, counters and input offsets, which other threads may read. */
     public TaskStatus status() {
         InputQueues queues = inputs.queues();
         boolean processing = isRunning() && (transaction.isReady() || transaction.isCommitting());
@@ -566,7 +601,10 @@ public final class Task {
         return Math.max(resumeAtMs, transaction.isReady() ? transaction.notBeforeMs() : transaction.nextStepMs());
     }
 
-    /** Returns when {@link #step} has work even without new input or a response. */
+    /**
+     * Returns the monotonic time at which {@link #step} must be called even if no input or broker response arrives,
+     * such as the end of a backoff; {@link Long#MAX_VALUE} if there is none.
+     */
     public long nextDeadlineMs(long nowMs) {
         if (phase == TaskPhase.FAILED || isClosed()) {
             return NEVER;

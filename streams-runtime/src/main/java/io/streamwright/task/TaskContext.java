@@ -150,7 +150,10 @@ final class TaskContext {
         return faultContext(node, cursor.inputTimestamp(), cursor.partition(), cursor.raw());
     }
 
-    /** Returns the context of an earlier input record. */
+    /**
+     * Returns the exception handler context for a failure at {@code node} that is attributed to the given input record,
+     * which need not be the current one.
+     */
     FaultContext faultContext(
             GraphNode node, long timestamp, @Nullable TopicPartition partition, @Nullable LogRecord raw) {
         return new FaultContext(

@@ -1,6 +1,6 @@
 package io.streamwright.task;
 
-/** The life cycle of a {@link Task}, with all moves in {@link #after}. */
+/** The life cycle states of a {@link Task}. {@link #after} defines all transitions. */
 enum TaskPhase {
     /** Processes records, or waits for its transaction to become ready. */
     RUNNING,

@@ -29,7 +29,10 @@ public record TaskSettings(
         RecordHandlers handlers,
         TimeSettings time) {
 
-    /** Returns these settings with the limits on uncommitted writes and held output divided among the tasks. */
+    /**
+     * Returns these settings with the byte limits on uncommitted store writes and on output buffered during a commit
+     * divided by the number of {@code tasks}.
+     */
     public TaskSettings sharedBy(int tasks) {
         int shares = Math.max(1, tasks);
         return new TaskSettings(

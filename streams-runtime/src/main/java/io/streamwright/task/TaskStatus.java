@@ -9,15 +9,16 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A snapshot of a task after a step, for other threads. Record counts include aborted transactions.
+ * An immutable snapshot of a task's state and counters, for other threads. Record counts include aborted transactions.
  *
- * @param state the name of the task's phase or transaction state
+ * @param state the name of the task's life cycle phase or transaction state
  * @param records the number of records processed
  * @param dropped the number of late or incomplete records that operators dropped
  * @param consumed the next offset to process in each input partition
  * @param waiting the suppressed updates that wait for event time, if any
  * @param settled whether all work is committed and no input is queued
- * @param sampleVersion the latest version of upstream progress seen; {@link Long#MAX_VALUE} if the task needs none
+ * @param sampleVersion the sequence number of the last reading of upstream tasks' event-time progress that the task has
+ *     seen; {@link Long#MAX_VALUE} if it needs none
  */
 public record TaskStatus(
         String state,

@@ -34,7 +34,12 @@ final class TransactionSize {
     private long writingSinceMs = NOT_YET;
     private long commitStartedMs = NOT_YET;
 
-    /** Creates an unlimited size. The clock must be monotonic. */
+    /**
+     * Creates an instance that does not limit transactions until one has timed out.
+     *
+     * @param timeoutMs the transaction timeout
+     * @param clockMs a monotonic clock
+     */
     TransactionSize(long timeoutMs, LongSupplier clockMs) {
         this.timeoutMs = timeoutMs;
         this.clockMs = clockMs;
@@ -55,7 +60,10 @@ final class TransactionSize {
         return openRecords >= maxRecords;
     }
 
-    /** Returns whether output must stay in memory until {@link #commitStarted}. */
+    /**
+     * Returns whether output must stay in memory until the commit starts. This applies after a timeout, so that slow
+     * processing does not count against the transaction timeout again.
+     */
     boolean buffersOutput() {
         return recordsToBuffer > 0;
     }
@@ -65,7 +73,9 @@ final class TransactionSize {
         return writingSinceMs != NOT_YET && clockMs.getAsLong() - writingSinceMs >= timeoutMs;
     }
 
-    /** Processing is complete, and the remaining output is about to be written. */
+    /**
+     * Notes the time at which a commit starts: processing is complete, and the remaining output is about to be written.
+     */
     void commitStarted() {
         commitStartedMs = clockMs.getAsLong();
         writingSinceMs = Math.min(writingSinceMs, commitStartedMs);
@@ -94,7 +104,12 @@ final class TransactionSize {
         writingSinceMs = NOT_YET;
     }
 
-    /** Reacts to a timeout, and returns whether the next attempt differs from the lost one. */
+    /**
+     * Handles a transaction timeout: the retry buffers its output until the commit, and takes fewer records if the
+     * commit had already started.
+     *
+     * @return whether the retry differs from the attempt that timed out
+     */
     boolean shrink() {
         long lostRecords = Math.max(1, sealedRecords > 0 ? sealedRecords : openRecords);
         boolean differs = !buffersOutput();

@@ -23,10 +23,16 @@ final class DriverApp implements AutoCloseable {
     /** A commit interval that never elapses. */
     private static final long NEVER_MS = Long.MAX_VALUE / 2;
 
-    /** Keeps a topology that feeds its own input from hanging the test. */
+    /**
+     * The maximum number of processing iterations or commits in one call of the test driver. It keeps a topology that
+     * feeds its own input from hanging the test.
+     */
     private static final int MAX_STEPS = 10_000_000;
 
-    /** One idle turn is not enough: a log response wakes the reader, whose next poll then returns nothing. */
+    /**
+     * The number of consecutive iterations without work after which the application counts as idle. One is not enough:
+     * a response, such as to a commit, wakes the consumer, whose next poll then returns nothing.
+     */
     private static final int IDLE_TURNS = 2;
 
     private final DriverTopics topics;

@@ -36,7 +36,10 @@ final class DriverLog implements AutoCloseable {
     private static final String NAME = "topology-test-driver";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** Keeps ids from expiring when a test advances the clock by years. */
+    /**
+     * An expiration time that never elapses, so that transactional and producer ids survive when a test advances the
+     * clock by years.
+     */
     private static final long NEVER_MS = Long.MAX_VALUE / 4;
 
     private static final LogLimits LIMITS = new LogLimits(
@@ -68,7 +71,10 @@ final class DriverLog implements AutoCloseable {
         return new DriverLogClient(log.client(), this::offsets, this::create);
     }
 
-    /** Returns the offsets of all input that is committed by now. */
+    /**
+     * Returns the mapping between the log's offsets and the gap-free input offsets that the application sees, after
+     * updating it with all records committed so far.
+     */
     InputOffsets offsets() {
         takeOutputs();
         return offsets;
@@ -86,7 +92,10 @@ final class DriverLog implements AutoCloseable {
         create(new TopicSpec(topic, partitions, Map.of()));
     }
 
-    /** Tests often use names that a broker would reject, such as an application id with spaces. */
+    /**
+     * Creates a topic, without validating its name if the topology refers to it. Tests often use names that a broker
+     * would reject, such as an application id with spaces.
+     */
     private void create(TopicSpec topic) {
         if (known.isKnown(topic.name())) {
             log.createUnchecked(topic);
@@ -126,7 +135,10 @@ final class DriverLog implements AutoCloseable {
         pipedTimestamps.put(new Place(partition, next - 1), timestamp);
     }
 
-    /** Reads what the application has committed since the last call. */
+    /**
+     * Reads the records committed since the last call, queues the application's output for the test to read, and
+     * registers the offsets of input records.
+     */
     void takeOutputs() {
         assignNewTopics();
         List<FetchedRecords> fetched = reader.poll(Duration.ZERO);

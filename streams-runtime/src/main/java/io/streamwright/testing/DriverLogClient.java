@@ -34,7 +34,13 @@ final class DriverLogClient implements LogClient {
     private final Supplier<InputOffsets> offsets;
     private final Consumer<TopicSpec> createTopic;
 
-    /** The supplier brings the offsets up to date with the log. */
+    /**
+     * Wraps a client of the test driver's log.
+     *
+     * @param offsets returns the up-to-date mapping between the log's offsets and the gap-free offsets that the
+     *     application sees
+     * @param createTopic creates the topics that the application asks for
+     */
     DriverLogClient(LogClient log, Supplier<InputOffsets> offsets, Consumer<TopicSpec> createTopic) {
         this.createTopic = createTopic;
         this.log = log;

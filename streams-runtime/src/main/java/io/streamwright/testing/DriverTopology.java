@@ -23,10 +23,12 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Adapts a topology to a test that does not declare its topics.
+ * Rewrites a topology so that the test driver can run it on topics that the test has not declared, which have one
+ * partition.
  *
  * @param declared the topics whose partition count the test gave
- * @param singlePartition whether {@code Repartitioned.numberOfPartitions} is ignored, and patterns need no match
+ * @param singlePartition whether {@code Repartitioned.numberOfPartitions} is ignored, and pattern sources start even if
+ *     no topic matches
  */
 record DriverTopology(Set<String> declared, boolean singlePartition) implements UnaryOperator<Blueprint> {
 
@@ -86,7 +88,13 @@ record DriverTopology(Set<String> declared, boolean singlePartition) implements 
         return PLACEHOLDER + source.name() + "__";
     }
 
-    /** Redirects every chosen partition of an undeclared topic to its only one. */
+    /**
+     * Wraps a user's partitioner so that records go to partition 0 of a single-partition topic that the test has not
+     * declared, whichever partitions it chooses.
+     *
+     * @param given the user's partitioner
+     * @param declared the topics whose partition count the test gave, for which its choice is kept
+     */
     private record AnyPartition<K, V>(StreamPartitioner<K, V> given, Set<String> declared)
             implements StreamPartitioner<K, V> {
 
@@ -102,7 +110,11 @@ record DriverTopology(Set<String> declared, boolean singlePartition) implements 
             return numPartitions > 1 || declared.contains(topic) ? chosen : chosen.map(AnyPartition::redirected);
         }
 
-        /** Repeats partition 0, so that a multicast keeps all its copies. The sink only iterates over the result. */
+        /**
+         * Returns partition 0 once for each partition in {@code chosen}, so that a record sent to several partitions
+         * keeps all its copies. The duplicates violate the {@code Set} contract, but the sink only iterates over the
+         * result.
+         */
         private static Set<Integer> redirected(Set<Integer> chosen) {
             return new AbstractSet<>() {
 

@@ -126,7 +126,10 @@ public final class FaultBuilder {
         return arm(new FaultAction(true, FaultBuilder::nothing, null));
     }
 
-    /** Like {@link #hold}, but fails the calls when they are released. */
+    /**
+     * Arms a fault that delays the selected calls until {@code Fault.release()}, as {@link #hold} does, and then fails
+     * them with an exception from {@code failure}.
+     */
     public Fault holdThenFail(Supplier<? extends RuntimeException> failure) {
         return arm(new FaultAction(true, FaultBuilder::nothing, failure));
     }

@@ -21,7 +21,12 @@ record FaultPoint(
         int times,
         boolean afterEffect) {
 
-    /** Returns whether the call passes all filters. */
+    /**
+     * Returns whether the call {@code made} matches this selector's kind of call, transactional id, topic and record
+     * filter.
+     *
+     * @param fault the fault that this selector belongs to, by which the call lists the record filters that it matched
+     */
     boolean isAt(Invocation made, Fault fault) {
         return call == made.kind()
                 && (transactionalId == null || transactionalId.equals(made.transactionalId()))
@@ -29,7 +34,12 @@ record FaultPoint(
                 && (record == null || made.byRecord().contains(fault));
     }
 
-    /** Returns whether there is a record filter and the appended record matches. */
+    /**
+     * Returns whether this selector has a record filter, and {@code appended} passes it and the filters on topic and
+     * transactional id.
+     *
+     * @param writer the transactional id of the producer that appended the record
+     */
     boolean isAbout(String writer, ProducerRecord<byte[], byte[]> appended) {
         return record != null
                 && (transactionalId == null || transactionalId.equals(writer))

@@ -82,9 +82,9 @@ final class Faults {
     }
 
     /**
-     * Like {@link #after}, but does not block.
+     * Applies, without blocking, the injected faults that fire after {@code call} has taken effect.
      *
-     * @return a future of the injected exception, if any, which completes once no fault holds the call
+     * @return a future of the injected exception, if any, which completes once no fault delays the call
      */
     CompletableFuture<Optional<RuntimeException>> afterReply(Invocation call) {
         List<Fault> striking = striking(call, true);

@@ -38,7 +38,9 @@ final class FaultyWriter implements TransactionalWriter {
     private Status status = Status.UNAFFECTED;
     /** The injected failure that requires an abort, if any. */
     private @Nullable KafkaException failure;
-    /** The latest commit or abort; null once {@link #settle} has handled it. */
+    /**
+     * The latest commit or abort request; null once {@link #settle} has applied its outcome to this writer's status.
+     */
     private @Nullable Ending ending;
 
     FaultyWriter(TransactionalWriter writer, Faults faults) {
@@ -50,9 +52,12 @@ final class FaultyWriter implements TransactionalWriter {
     private enum Status {
         /** No fault has failed a commit or abort. */
         UNAFFECTED,
-        /** A commit did not reach the log. Left by a commit or an abort that succeeds. */
+        /**
+         * An injected fault failed a commit before it reached the log. The state lasts until a commit or an abort
+         * succeeds.
+         */
         COMMIT_TRIED,
-        /** An abort failed. Left by an abort that succeeds. */
+        /** An injected fault failed an abort. The state lasts until an abort succeeds. */
         ABORT_TRIED,
         /** A commit took effect but its response was lost. Final: the transactional id must be reopened. */
         COMMITTED_UNSEEN
@@ -225,7 +230,7 @@ final class FaultyWriter implements TransactionalWriter {
         return new Invocation(call, transactionalId(), Set.of(), byRecord);
     }
 
-    /** After a failed abort, the transaction cannot commit. */
+    /** Records that an abort failed with the exception {@code injected}, after which the transaction cannot commit. */
     private void abortFailed(RuntimeException injected) {
         status = Status.ABORT_TRIED;
         failed(injected);

@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Numbers the committed records of each input partition 0, 1, 2, as a test expects. On the log, every piped record is
- * followed by a commit marker. Other partitions keep their offsets. Confined to the driver's thread.
+ * Maps the offsets of the test driver's input partitions to the gap-free offsets 0, 1, 2 that a test expects. The log's
+ * own offsets have gaps, because a commit marker follows every piped record. Other partitions keep their offsets.
+ * Confined to the driver's thread.
  */
 final class InputOffsets {
 
@@ -24,7 +25,13 @@ final class InputOffsets {
         this.isInput = isInput;
     }
 
-    /** Notes the next committed record, with its timestamp as piped, which may be negative. */
+    /**
+     * Assigns the next gap-free offset to the committed record at {@code logOffset}. Does nothing unless the partition
+     * is an input.
+     *
+     * @param timestamp the timestamp that the application should see; a test may pipe a negative one, which the log
+     *     cannot store
+     */
     void add(TopicPartition partition, long logOffset, long timestamp) {
         if (isInput.test(partition.topic())) {
             of(partition).add(new Entry(logOffset, timestamp, false));
@@ -35,7 +42,10 @@ final class InputOffsets {
         return entries.computeIfAbsent(partition, any -> new ArrayList<>());
     }
 
-    /** Returns the number of records before an offset of the log. */
+    /**
+     * Converts an offset of the log to the gap-free offset that the application sees, which for an input partition is
+     * the number of committed records before it.
+     */
     long fromLog(TopicPartition partition, long logOffset) {
         if (!isInput.test(partition.topic())) {
             return logOffset;
@@ -44,7 +54,10 @@ final class InputOffsets {
         return found >= 0 ? found : -found - 1;
     }
 
-    /** Returns records with their numbers and piped timestamps, without the skipped ones. */
+    /**
+     * Returns fetched input records as the application should see them: with gap-free offsets and the timestamps that
+     * the test gave, and without the records that are skipped because they failed.
+     */
     FetchedRecords fromLog(FetchedRecords fetched) {
         TopicPartition partition = fetched.partition();
         if (!isInput.test(partition.topic())) {
@@ -61,7 +74,10 @@ final class InputOffsets {
         return new FetchedRecords(partition, records, fromLog(partition, fetched.nextOffset()));
     }
 
-    /** Returns the offset of the log that follows this many records. */
+    /**
+     * Converts a gap-free offset, as the application sees it, to the offset of the log, which also counts commit
+     * markers.
+     */
     long toLog(TopicPartition partition, long offset) {
         return offset == 0 || !isInput.test(partition.topic())
                 ? offset

@@ -5,62 +5,79 @@ import java.util.Set;
 
 /** The log calls into which {@link FaultyLog} can inject faults. Local calls such as a seek are not included. */
 public enum LogCall {
-    /** {@link io.streamwright.log.LogProvider#open}. */
+    /** Connecting to Kafka or opening the embedded log: {@link io.streamwright.log.LogProvider#open}. */
     OPEN_LOG,
-    /** {@link io.streamwright.log.LogClient#openReader}. */
+    /** Creating a consumer: {@link io.streamwright.log.LogClient#openReader}. */
     OPEN_READER,
-    /** {@link io.streamwright.log.LogClient#openWriter}: fences the transactional id's earlier owner. */
+    /**
+     * Initializing a transactional producer, which fences earlier producers with the same transactional id: {@link
+     * io.streamwright.log.LogClient#openWriter}.
+     */
     OPEN_WRITER,
-    /** {@link io.streamwright.log.LogClient#join}. A member whose join took effect before it failed leaves the group again. */
+    /**
+     * Joining the application's group: {@link io.streamwright.log.LogClient#join}. If a fault fails the call after it
+     * took effect, the member leaves the group again.
+     */
     JOIN,
-    /** {@link io.streamwright.log.LogClient#close}. */
+    /** Closing the client of Kafka or of the embedded log: {@link io.streamwright.log.LogClient#close}. */
     CLOSE_LOG,
 
-    /** {@link io.streamwright.log.TransactionalWriter#begin}. */
+    /** Beginning a transaction: {@link io.streamwright.log.TransactionalWriter#begin}. */
     BEGIN,
-    /** {@link io.streamwright.log.TransactionalWriter#append}: output and changelog records. */
+    /**
+     * Writing an output or changelog record in a transaction: {@link io.streamwright.log.TransactionalWriter#append}.
+     */
     APPEND,
-    /** {@link io.streamwright.log.TransactionalWriter#addOffsets}. */
+    /** Adding the consumed offsets to a transaction: {@link io.streamwright.log.TransactionalWriter#addOffsets}. */
     ADD_OFFSETS,
     /**
-     * {@link io.streamwright.log.TransactionalWriter#commit}. An injected exception fails the returned future instead
-     * of being thrown.
+     * Committing a transaction: {@link io.streamwright.log.TransactionalWriter#commit}. An injected exception fails the
+     * returned future instead of being thrown.
      */
     COMMIT,
     /**
-     * {@link io.streamwright.log.TransactionalWriter#abort}. An injected exception fails the returned future instead of
-     * being thrown.
+     * Aborting a transaction: {@link io.streamwright.log.TransactionalWriter#abort}. An injected exception fails the
+     * returned future instead of being thrown.
      */
     ABORT,
-    /** {@link io.streamwright.log.TransactionalWriter#close}. */
+    /** Closing a transactional producer: {@link io.streamwright.log.TransactionalWriter#close}. */
     CLOSE_WRITER,
 
-    /** {@link io.streamwright.log.LogReader#poll} of anything but {@link #RESTORE}. */
+    /**
+     * Polling for input records: {@link io.streamwright.log.LogReader#poll}. A poll of changelog topics alone counts as
+     * {@link #RESTORE} instead.
+     */
     POLL,
     /**
-     * {@link io.streamwright.log.LogReader#poll} of a reader that reads nothing but topics named {@code *-changelog}: a store is being
-     * restored. A source topic that serves as a changelog is read by a {@link #POLL}.
+     * Polling to restore a store: {@link io.streamwright.log.LogReader#poll} on a consumer that is assigned only topics
+     * named {@code *-changelog}. Reading a source topic that serves as a changelog counts as {@link #POLL} instead.
      */
     RESTORE,
-    /** {@link io.streamwright.log.LogReader#close}. */
+    /** Closing a consumer: {@link io.streamwright.log.LogReader#close}. */
     CLOSE_READER,
 
-    /** {@link io.streamwright.log.GroupMembership#close}. */
+    /** Leaving the application's group: {@link io.streamwright.log.GroupMembership#close}. */
     LEAVE,
 
-    /** {@link io.streamwright.log.LogTopics#names}. */
+    /** Listing the topics: {@link io.streamwright.log.LogTopics#names}. */
     TOPIC_NAMES,
-    /** {@link io.streamwright.log.LogTopics#describe}. */
+    /** Looking up a topic's partition count and configuration: {@link io.streamwright.log.LogTopics#describe}. */
     DESCRIBE_TOPIC,
-    /** {@link io.streamwright.log.LogTopics#create}. */
+    /** Creating a topic: {@link io.streamwright.log.LogTopics#create}. */
     CREATE_TOPIC,
-    /** {@link io.streamwright.log.LogTopics#startOffsets}. */
+    /** Looking up the earliest offsets of partitions: {@link io.streamwright.log.LogTopics#startOffsets}. */
     START_OFFSETS,
-    /** {@link io.streamwright.log.LogTopics#stableOffsets} and {@link io.streamwright.log.LogTopics#endOffsets}. */
+    /**
+     * Looking up the last stable offsets or end offsets of partitions: {@link
+     * io.streamwright.log.LogTopics#stableOffsets} and {@link io.streamwright.log.LogTopics#endOffsets}.
+     */
     STABLE_OFFSETS,
-    /** {@link io.streamwright.log.LogTopics#committedOffsets}. */
+    /** Fetching a group's committed offsets: {@link io.streamwright.log.LogTopics#committedOffsets}. */
     COMMITTED_OFFSETS,
-    /** {@link io.streamwright.log.LogTopics#deleteRecordsBefore}. */
+    /**
+     * Deleting the records before an offset, as when a repartition topic is purged: {@link
+     * io.streamwright.log.LogTopics#deleteRecordsBefore}.
+     */
     DELETE_RECORDS;
 
     private static final Set<LogCall> OF_WRITERS =

@@ -28,7 +28,10 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
-/** The configuration, stores and current record that both mock contexts share. Not thread-safe. */
+/**
+ * The base class of {@code MockProcessorContext} and {@code LegacyMockProcessorContext}, which holds the configuration,
+ * the stores and the current record's metadata. Not thread-safe.
+ */
 public abstract class MockContext implements ProcessorContext {
 
     private final StreamsConfig config;
@@ -73,7 +76,7 @@ public abstract class MockContext implements ProcessorContext {
         return metrics;
     }
 
-    /** Returns the origin of the current record; empty until it is set. */
+    /** Returns the topic, partition and offset of the current record; empty until the test has set all three. */
     public Optional<RecordMetadata> recordMetadata() {
         return topic == null || partition == null || offset == null
                 ? Optional.empty()
@@ -299,7 +302,10 @@ public abstract class MockContext implements ProcessorContext {
             return metrics;
         }
 
-        /** Falls back to a temporary directory, which is deleted at JVM exit if it is still empty. */
+        /**
+         * Returns the mock context's state directory. If none was given, creates a temporary one, which is deleted at
+         * JVM exit if it is still empty.
+         */
         @Override
         public File stateDir() {
             File directory = stateDir;

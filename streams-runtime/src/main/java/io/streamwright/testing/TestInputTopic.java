@@ -66,16 +66,16 @@ public class TestInputTopic<K, V> {
      * Pipes a record, and lets the application process it.
      *
      * @throws IllegalArgumentException if the application does not read the topic
-     * @throws io.streamwright.errors.StreamsException if the application fails; the next input skips the
-     *     record, unless commits are manual or faults are injected
+     * @throws io.streamwright.errors.StreamsException if the application fails. The failed record is skipped when the
+     *     next one is piped, or retried if the test uses manual commits or injected faults
      */
     public void pipeInput(TestRecord<K, V> record) {
         driver.pipe(topic, null, record, timeOf(record), keySerializer, valueSerializer);
     }
 
     /**
-     * Like {@link #pipeInput(TestRecord)}, but writes to the given partition. The other methods partition by key, and
-     * send records with a null key to partition 0.
+     * Pipes a record into the given partition, and lets the application process it. In contrast, {@link
+     * #pipeInput(TestRecord)} and the other methods partition by key, and send records with a null key to partition 0.
      *
      * @throws IllegalArgumentException if the topic has no such partition
      */
@@ -137,7 +137,7 @@ public class TestInputTopic<K, V> {
         }
     }
 
-    /** As {@link #pipeKeyValueList(List, Instant, Duration)}, without keys. */
+    /** Pipes values without keys in order, with timestamps from {@code startTimestamp} in steps of {@code advance}. */
     public void pipeValueList(List<V> values, Instant startTimestamp, Duration advance) {
         Instant time = startTimestamp;
         for (V value : values) {

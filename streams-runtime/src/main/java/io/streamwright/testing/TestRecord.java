@@ -127,7 +127,10 @@ public class TestRecord<K, V> {
         return recordTime;
     }
 
-    /** Same as {@link #equals}, because a test record has no partition. */
+    /**
+     * Returns whether {@code other} has the same key, value, headers and timestamp. This is the same as {@link
+     * #equals}, because a test record has no partition.
+     */
     public boolean equalsIgnorePartition(@Nullable TestRecord<? extends K, ? super V> other) {
         return equals(other);
     }

@@ -287,8 +287,9 @@ public class TopologyTestDriver implements Closeable {
     }
 
     /**
-     * Returns the fault injector for the application's log calls. Piping input and reading output are unaffected. Do
-     * not hold a call before it takes effect, because that would block the test thread.
+     * Returns the injector with which a test can fail or delay the application's calls to the in-memory log, such as
+     * commits and polls. Piping input and reading output are unaffected. Do not use {@code FaultBuilder.hold()} on a
+     * call before it takes effect, because that would block the test thread.
      */
     public FaultyLog faults() {
         return app.faults();
@@ -329,7 +330,10 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.keyValue(stores.only(name));
     }
 
-    /** Like {@link #getKeyValueStore(String)}, for one partition. */
+    /**
+     * Returns one partition of a key-value store, or null if there is no such store or partition. A timestamped store
+     * is presented with plain values. Writes become part of the next transaction.
+     */
     public <K, V> @Nullable KeyValueStore<K, V> getKeyValueStore(String name, int partition) {
         return DriverStores.keyValue(stores.of(name, partition));
     }
@@ -343,7 +347,7 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.timestamped(stores.only(name));
     }
 
-    /** Like {@link #getTimestampedKeyValueStore(String)}, for one partition. */
+    /** Returns one partition of a timestamped key-value store, or null if there is no such store or partition. */
     public <K, V> @Nullable KeyValueStore<K, ValueAndTimestamp<V>> getTimestampedKeyValueStore(
             String name, int partition) {
         return DriverStores.timestamped(stores.of(name, partition));
@@ -359,7 +363,10 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.windows(stores.only(name));
     }
 
-    /** Like {@link #getWindowStore(String)}, for one partition. */
+    /**
+     * Returns one partition of a window store, or null if there is no such store or partition. A timestamped store is
+     * presented with plain values. Writes become part of the next transaction.
+     */
     public <K, V> @Nullable WindowStore<K, V> getWindowStore(String name, int partition) {
         return DriverStores.windows(stores.of(name, partition));
     }
@@ -373,7 +380,7 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.timestampedWindows(stores.only(name));
     }
 
-    /** Like {@link #getTimestampedWindowStore(String)}, for one partition. */
+    /** Returns one partition of a timestamped window store, or null if there is no such store or partition. */
     public <K, V> @Nullable WindowStore<K, ValueAndTimestamp<V>> getTimestampedWindowStore(String name, int partition) {
         return DriverStores.timestampedWindows(stores.of(name, partition));
     }
@@ -387,7 +394,7 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.sessions(stores.only(name));
     }
 
-    /** Like {@link #getSessionStore(String)}, for one partition. */
+    /** Returns one partition of a session store, or null if there is no such store or partition. */
     public <K, V> @Nullable SessionStore<K, V> getSessionStore(String name, int partition) {
         return DriverStores.sessions(stores.of(name, partition));
     }
@@ -403,7 +410,10 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.withHeaders(stores.only(name));
     }
 
-    /** Like {@link #getTimestampedKeyValueStoreWithHeaders(String)}, for one partition. */
+    /**
+     * Returns one partition of a key-value store with timestamps and headers, or null if there is no such store or
+     * partition. Writes become part of the next transaction.
+     */
     public <K, V> @Nullable KeyValueStore<K, ValueTimestampHeaders<V>> getTimestampedKeyValueStoreWithHeaders(
             String name, int partition) {
         return DriverStores.withHeaders(stores.of(name, partition));
@@ -419,7 +429,10 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.windowsWithHeaders(stores.only(name));
     }
 
-    /** Like {@link #getTimestampedWindowStoreWithHeaders(String)}, for one partition. */
+    /**
+     * Returns one partition of a window store with timestamps and headers, or null if there is no such store or
+     * partition. Writes become part of the next transaction.
+     */
     public <K, V> @Nullable WindowStore<K, ValueTimestampHeaders<V>> getTimestampedWindowStoreWithHeaders(
             String name, int partition) {
         return DriverStores.windowsWithHeaders(stores.of(name, partition));
@@ -435,7 +448,10 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.sessionsWithHeaders(stores.only(name));
     }
 
-    /** Like {@link #getSessionStoreWithHeaders(String)}, for one partition. */
+    /**
+     * Returns one partition of a session store with headers, or null if there is no such store or partition. Writes
+     * become part of the next transaction.
+     */
     public <K, V> @Nullable SessionStoreWithHeaders<K, V> getSessionStoreWithHeaders(String name, int partition) {
         return DriverStores.sessionsWithHeaders(stores.of(name, partition));
     }
@@ -449,7 +465,10 @@ public class TopologyTestDriver implements Closeable {
         return DriverStores.versioned(stores.only(name));
     }
 
-    /** Like {@link #getVersionedKeyValueStore(String)}, for one partition. */
+    /**
+     * Returns one partition of a versioned store, or null if there is no such store or partition. Writes become part of
+     * the next transaction.
+     */
     public <K, V> @Nullable VersionedKeyValueStore<K, V> getVersionedKeyValueStore(String name, int partition) {
         return DriverStores.versioned(stores.of(name, partition));
     }

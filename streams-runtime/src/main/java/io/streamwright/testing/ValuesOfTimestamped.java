@@ -105,7 +105,7 @@ final class ValuesOfTimestamped<K, V> implements KeyValueStore<K, V> {
         return store.isOpen();
     }
 
-    /** Entries without timestamps. */
+    /** An iterator over a timestamped store that strips the timestamps from the values. */
     record Values<K, V>(KeyValueIterator<K, ValueAndTimestamp<V>> entries) implements KeyValueIterator<K, V> {
         @Override
         public boolean hasNext() {

@@ -4,7 +4,7 @@ import io.streamwright.errors.TransactionApi;
 
 /** The step of a transaction at which an error occurred. */
 enum LogCall {
-    /** Opening the transactional id and fetching the committed offsets. */
+    /** Initializing the transactional producer and fetching the committed offsets. */
     OPEN(TransactionApi.TRANSACTION, true),
     /** Restoring the stores from their changelogs. */
     RESTORE(TransactionApi.TRANSACTION, true),
@@ -18,9 +18,12 @@ enum LogCall {
     PROCESS(TransactionApi.PRODUCER, false),
     /** Not a log call: the transaction exceeded its timeout. */
     TIME_OUT(TransactionApi.PRODUCER, false),
-    /** Committing. After a failure the outcome is unknown until the call is retried or the id is reopened. */
+    /**
+     * Committing a transaction. After a failure the outcome is unknown until the call is retried or the producer is
+     * reinitialized.
+     */
     COMMIT(TransactionApi.TRANSACTION, true),
-    /** Aborting. */
+    /** Aborting a transaction. */
     ABORT(TransactionApi.TRANSACTION, true);
 
     private final TransactionApi api;
@@ -31,7 +34,10 @@ enum LogCall {
         this.repeatable = repeatable;
     }
 
-    /** Returns the API under which errors of this call are classified. */
+    /**
+     * Returns whether errors of this call are classified as errors of the producer API or of the transaction API
+     * (KIP-1050).
+     */
     TransactionApi api() {
         return api;
     }

@@ -17,12 +17,18 @@ public final class LogCallFailedException extends RuntimeException {
         this.failure = failure;
     }
 
-    /** Wraps the failure of a lookup needed for a write. It is handled like a failed append. */
+    /**
+     * Wraps an error in preparing a write, such as a failed lookup of the output topic. Recovery treats it as a failed
+     * write of a record, after which the transaction must abort.
+     */
     public static LogCallFailedException beforeWriting(RuntimeException failure) {
         return new LogCallFailedException(LogCall.APPEND, failure);
     }
 
-    /** Wraps the failure of a lookup needed before reading. It is handled like a failure to open the task. */
+    /**
+     * Wraps an error in looking up the offset at which a task starts reading. Recovery treats it as a failure to
+     * initialize the task's producer and fetch its committed offsets.
+     */
     public static LogCallFailedException beforeReading(RuntimeException failure) {
         return new LogCallFailedException(LogCall.OPEN, failure);
     }

@@ -24,7 +24,10 @@ record Recovery(
         return failure != null;
     }
 
-    /** Returns whether a record may have caused the error. No record causes an outage or a rebalance. */
+    /**
+     * Returns whether a poison record may have caused {@code error}. That is assumed only for an abortable error other
+     * than a rebalance, since no record causes an outage or a rebalance.
+     */
     boolean mayBeCausedByRecord(Throwable error) {
         return category == ErrorCategory.ABORTABLE && !(error instanceof RebalanceInProgressException);
     }

@@ -79,7 +79,10 @@ final class RecoveryPolicy {
         };
     }
 
-    /** Escalates retriable errors to application-recoverable once they have lasted for the task timeout. */
+    /**
+     * Returns the category of an error. Retriable errors become application-recoverable once they have lasted for
+     * {@code task.timeout.ms}.
+     */
     private ErrorCategory categoryOf(Throwable error, LogCall call, long nowMs) {
         ErrorCategory category = classify(error, call);
         boolean isRetriable =
@@ -98,7 +101,7 @@ final class RecoveryPolicy {
     }
 
     /**
-     * Calls the classifier.
+     * Returns the category that the configured {@code transaction.error.classifier} gives an error.
      *
      * @throws IllegalStateException if it throws or returns null; nothing else escapes, so every error gets a decision
      */
@@ -120,9 +123,10 @@ final class RecoveryPolicy {
     }
 
     /**
-     * Calls the handler.
+     * Asks the configured {@code transaction.error.handler} how to recover from an error.
      *
-     * @throws IllegalStateException if it throws or its response is null or illegal; nothing else escapes
+     * @throws IllegalStateException if it throws, or its response is null or illegal for the error's category; nothing
+     *     else escapes
      */
     private TransactionErrorResponse callHandler(TransactionErrorContext context) {
         String name = rules.handler().getClass().getName();

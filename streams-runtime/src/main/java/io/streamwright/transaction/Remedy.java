@@ -65,7 +65,10 @@ final class Remedy {
 
     private Remedy() {}
 
-    /** Returns the remedy with a semicolon in front; empty if none is known. */
+    /**
+     * Returns advice on fixing {@code error}, prefixed with a semicolon so that it can be appended to a message; an
+     * empty string if none is known.
+     */
     static String of(Throwable error, String transactionalId) {
         return Causes.of(error)
                 .flatMap(cause -> Maps.filterKeys(REMEDIES, type -> type.isInstance(cause)).values().stream())

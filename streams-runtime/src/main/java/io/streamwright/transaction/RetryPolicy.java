@@ -74,7 +74,7 @@ public final class RetryPolicy {
         return retries ? OptionalLong.of(rules.backoffMs(failures)) : OptionalLong.empty();
     }
 
-    /** Resets the limits after a successful call. */
+    /** Resets the failure count and the retry timeout after a successful call. */
     public void succeeded() {
         sinceMs = NEVER;
         failures = 0;

@@ -43,12 +43,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the transactions that cover the input offsets, store writes and output of one task.
  *
- * <p>{@link TransactionState} lists the states and legal moves. Time drives them in {@link #step}, responses of the log
- * in the methods named {@code ...Completed}, and errors in {@link #recover}.
+ * <p>{@link TransactionState} lists the states and legal transitions. Time drives them in {@link #step}, results of
+ * asynchronous calls in the methods named {@code ...Completed}, and errors in {@link #recover}.
  *
- * <p>While a commit is in flight, the next transaction runs in memory: the participant holds its output, and the stores
- * keep its writes in a second overlay. It begins on the log when the commit has succeeded. Every other outcome leads to
- * a rewind, which drops it.
+ * <p>While a commit is in flight, the next transaction runs in memory: the task buffers its output, and the stores keep
+ * its writes apart from the committing ones. The producer begins that transaction when the commit has succeeded. Every
+ * other outcome rolls the task back to its last commit, which discards it.
  *
  * <p>Confined to the task's thread. Times are milliseconds of a monotonic clock.
  */
@@ -71,7 +71,10 @@ public final class TaskTransaction {
     /** When the last commit or abort was sent to the log. */
     private long calledAtMs;
 
-    /** When the work for the next commit started, not counting a commit in flight; {@link #NEVER} if there is none. */
+    /**
+     * The monotonic time of the oldest uncommitted work that no commit in flight covers; {@link #NEVER} if there is
+     * none.
+     */
     private long workSinceMs = NEVER;
 
     /** The end of the backoff after the last error. */
@@ -86,9 +89,12 @@ public final class TaskTransaction {
     private int failedOpenings;
 
     /**
-     * Creates a transaction whose transactional id is not open yet: call {@link #step} until {@link #isReady}.
+     * Creates an instance whose transactional producer is not initialized yet: call {@link #step} until {@link
+     * #isReady}.
      *
-     * @param events posts the log's responses to the owner's mailbox; called by threads of the log
+     * @param participant the task's callbacks for commits and rollbacks
+     * @param events hands the results of asynchronous calls, such as commits, to the task's stream thread; called by
+     *     threads of the log client
      */
     public TaskTransaction(
             TransactionResources resources,
@@ -102,7 +108,10 @@ public final class TaskTransaction {
         this.recovery = new RecoveryPolicy(resources.task(), resources.writer().transactionalId(), resources.errors());
     }
 
-    /** Returns whether the transaction is idle or open, so that it waits for nothing. */
+    /**
+     * Returns whether a transaction is open or can begin, because no producer initialization, restore, commit or abort
+     * is under way.
+     */
     public boolean isReady() {
         return state == IDLE || state == OPEN;
     }
@@ -145,8 +154,9 @@ public final class TaskTransaction {
     }
 
     /**
-     * Returns whether a call that a closing task should wait for is in flight, or is retried by the given time. Opening
-     * the id counts, because it could fence the task's next owner.
+     * Returns whether a closing task should keep waiting, because a commit or abort is in flight, or a failed begin,
+     * commit or abort will be retried by {@code latestMs}. A running producer initialization counts too, because it
+     * could fence the instance that takes over the task.
      */
     public boolean isEndingBy(long latestMs) {
         return switch (state) {
@@ -156,7 +166,10 @@ public final class TaskTransaction {
         };
     }
 
-    /** Returns when {@link #step} has work; {@link Long#MAX_VALUE} if only a record or a response brings any. */
+    /**
+     * Returns the monotonic time at which {@link #step} must next be called, such as the end of a backoff or of a
+     * request timeout; {@link Long#MAX_VALUE} if the transaction only waits for records or for a response.
+     */
     public long nextStepMs() {
         return switch (state) {
             case REINITIALIZING, RESTORING, COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs;
@@ -267,7 +280,10 @@ public final class TaskTransaction {
         sendCommit(nowMs);
     }
 
-    /** A changelog record cannot be left out, so a rejected one starts the search for the input record behind it. */
+    /**
+     * Writes the stores' changes to their changelogs in the open transaction. A changelog record cannot be left out, so
+     * a rejection is rethrown as an abortable error, which starts the search for the input record that caused it.
+     */
     private void writeChangelogs() {
         try {
             stores.writeChanges(this::append);
@@ -283,9 +299,10 @@ public final class TaskTransaction {
     }
 
     /**
-     * Commits a transaction of output alone, without inputs, stores or operators.
+     * Starts and commits a transaction that contains only the given output, such as dead letters, and no input offsets,
+     * store changes or cached updates.
      *
-     * @param writes calls {@link #append}
+     * @param writes writes the output by calling {@link #append}
      * @throws LogCallFailedException if the log refused a write: call {@link #failed}
      */
     public void commitOutputOnly(Runnable writes, long nowMs) {
@@ -329,8 +346,11 @@ public final class TaskTransaction {
     }
 
     /**
-     * Applies a successful commit locally: its store writes and input offsets become the state that a rollback returns
-     * to.
+     * Applies a successful commit locally: its store writes and input {@code offsets} become the state that a rollback
+     * returns to.
+     *
+     * @param written the next offset in each partition that the transaction wrote, from which the stores take their
+     *     changelog positions
      */
     private void apply(Map<TopicPartition, OffsetAndMetadata> offsets, Map<TopicPartition, Long> written) {
         Map<TopicPartition, Long> positions = positions(offsets);
@@ -344,7 +364,7 @@ public final class TaskTransaction {
     // ---- abort and recovery
 
     /**
-     * Rolls back all work since the last commit. Does nothing if a rewind is on its way already.
+     * Rolls back all work since the last commit. Does nothing if the task is already returning to its last commit.
      *
      * @throws IllegalStateException during a commit, whose outcome must be awaited first
      */
@@ -391,7 +411,11 @@ public final class TaskTransaction {
         recover(failed.failure(), failed.call(), nowMs);
     }
 
-    /** Recovers from a transaction that has been open for longer than the log allows. Throws as {@link #failed}. */
+    /**
+     * Recovers from a transaction that has been open for longer than the transaction timeout.
+     *
+     * @throws TransactionFailedException if the error handler stops the task; the transaction is being aborted
+     */
     public void tooOld(TimeoutException error, long nowMs) {
         recover(error, LogCall.TIME_OUT, nowMs);
     }
@@ -459,7 +483,12 @@ public final class TaskTransaction {
         return decided;
     }
 
-    /** Shrinks the next attempt after a timeout, or searches for a poison record. A timeout never blames a record. */
+    /**
+     * Asks the task to make the retry of a failed transaction smaller: to fit the timeout if {@code timedOut}, and
+     * otherwise to isolate a poison record. A timeout is never blamed on a record.
+     *
+     * @param decided the chosen recovery; a smaller retry skips its backoff unless the error handler specified one
+     */
     private void narrow(Throwable error, boolean timedOut, Recovery decided, long nowMs) {
         boolean narrowed =
                 timedOut ? participant.shrink() : decided.mayBeCausedByRecord(error) && participant.narrow(error);
@@ -510,7 +539,10 @@ public final class TaskTransaction {
         }
     }
 
-    /** Applies or drops a commit of unknown outcome: the committed offsets tell which. */
+    /**
+     * Finds out whether a commit of unknown outcome took effect, by comparing its input offsets with the group's
+     * committed {@code offsets}, and applies or discards its store writes accordingly.
+     */
     private void resolveUndecided(Map<TopicPartition, OffsetAndMetadata> offsets) {
         boolean tookEffect = offsets.equals(undecided) && !offsets.equals(committed);
         undecided = null; // if applying fails, the stores catch up from their changelogs
@@ -599,7 +631,10 @@ public final class TaskTransaction {
         }
     }
 
-    /** Releases the transactional id. Uncommitted work is dropped here, and on the log by the id's next owner. */
+    /**
+     * Closes the producer and discards uncommitted store writes. An open transaction is left to be aborted by the next
+     * producer with the same transactional id.
+     */
     public void close() {
         moveTo(CLOSED);
         LastSteps.take(List.of(this::closeRestore, writer::abandon, stores::rollback));

@@ -1,10 +1,15 @@
 package io.streamwright.transaction;
 
-/** A response of the log, on its way to the worker that owns the transaction. */
+/**
+ * The result of an asynchronous call, such as a commit or an abort, queued for the stream thread that runs the task.
+ */
 public interface TransactionEvent {
     /**
-     * Passes the response to its transaction, unless the call was abandoned. Must be called on the worker's thread, and
-     * throws as {@link TaskTransaction#step} does.
+     * Passes the result of the asynchronous call to the task's transaction, unless the call was abandoned. Must be
+     * called on the task's thread.
+     *
+     * @throws TransactionFailedException if the error handler stops the task
+     * @throws RuntimeException from the task, when it returns to its last commit or writes its buffered output
      */
     void deliver(long nowMs);
 }

@@ -13,7 +13,9 @@ public interface TransactionParticipant {
     /** Forwards the updates that operators cached until the commit, upstream operators first. */
     void emitPending();
 
-    /** Returns the offsets to commit, with time in their metadata, for all inputs. */
+    /**
+     * Returns the offset to commit for each input partition, with the task's event-time state in the offset metadata.
+     */
     Map<TopicPartition, OffsetAndMetadata> consumedOffsets();
 
     /**
@@ -28,7 +30,10 @@ public interface TransactionParticipant {
         return false;
     }
 
-    /** The transaction was lost to a timeout. Returns whether the next attempt will need less time on the log. */
+    /**
+     * Called when the transaction has timed out, so that the task can shorten the retry by buffering its output or
+     * taking fewer records. Returns whether the retry will keep a transaction open for less time.
+     */
     default boolean shrink() {
         return false;
     }
@@ -39,20 +44,20 @@ public interface TransactionParticipant {
     }
 
     /**
-     * The transaction is complete and about to commit. Further work belongs to the next transaction, whose output must
-     * be held until {@link #releaseOutput}.
+     * Called just before the commit is sent, when the transaction's content is final. Further work belongs to the next
+     * transaction, whose output must be buffered until {@link #releaseOutput}.
      *
      * @param offsets the input offsets at which the next transaction starts
      */
     void sealed(Map<TopicPartition, Long> offsets);
 
-    /**
-     * Called when the commit announced by {@link #sealed} has succeeded. Later rollbacks return the task to this
-     * commit.
-     */
+    /** Called when a commit has succeeded. Later rollbacks return the task to this commit. */
     void committed();
 
-    /** A transaction has begun on the log: appends any output that was held for it. */
+    /**
+     * Called when the producer has begun a transaction, so that the task writes the output that it buffered while the
+     * previous one was committing.
+     */
     void releaseOutput();
 
     /** Closes the open processors. {@link #rewind} recreates them. */

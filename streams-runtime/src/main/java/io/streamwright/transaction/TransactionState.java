@@ -1,8 +1,11 @@
 package io.streamwright.transaction;
 
-/** The states of a {@link TaskTransaction}, with all legal moves in {@link #canMoveTo}. */
+/** The states of a {@link TaskTransaction}. {@link #canMoveTo} defines the legal transitions. */
 enum TransactionState {
-    /** The transactional id must be opened: at start, and after the producer failed. Ends after a backoff. */
+    /**
+     * The task waits to initialize its transactional producer, at startup or after the producer failed. Ends when the
+     * backoff has passed.
+     */
     REINITIALIZING,
     /**
      * The producer is initializing, which fences earlier producers and completes or aborts their last transaction. Ends
@@ -11,7 +14,10 @@ enum TransactionState {
     OPENING,
     /** The stores read their changelogs. Ends when they have caught up. */
     RESTORING,
-    /** Stores, inputs and processors return to the last commit. Ends within the same call. */
+    /**
+     * The task is rolling its stores, input positions and processors back to the last commit. This is synchronous, so
+     * the state ends within the call that entered it.
+     */
     REWINDING,
     /** All work is committed. Ends with the next record or punctuation. */
     IDLE,
@@ -19,9 +25,15 @@ enum TransactionState {
     OPEN,
     /** A commit is in flight, and the next transaction may run in memory. Ends with the response or its timeout. */
     COMMITTING,
-    /** A commit failed with a retriable error. The next transaction is kept, but paused until the retry. */
+    /**
+     * A commit failed with a retriable error and waits to be retried. Work done in memory for the next transaction is
+     * kept, but processing pauses until the retry.
+     */
     COMMIT_BACKOFF,
-    /** A commit succeeded, and the transaction that overlapped it has yet to begin on the log. */
+    /**
+     * A commit succeeded, and the producer has yet to begin a transaction for the records that were processed while
+     * that commit was in flight.
+     */
     BEGINNING,
     /** An abort is in flight. Ends with the response or its timeout. */
     ABORTING,

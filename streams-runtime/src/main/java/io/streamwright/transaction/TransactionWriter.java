@@ -28,10 +28,16 @@ final class TransactionWriter {
     private long lastCall;
     /** The open or opening producer; null if there is none. */
     private @Nullable CompletableFuture<TransactionalWriter> writer;
-    /** Whether {@link #takeOpened} has reported the current producer. */
+    /**
+     * Whether {@link #takeOpened} has already returned true for the current producer, so that each initialization is
+     * counted once.
+     */
     private boolean noted;
     // Volatile: written by the opening thread and the worker, never concurrently.
-    /** The group generation of the last open or offset commit; negative before the first. */
+    /**
+     * The group generation in which the producer was last initialized or offsets were last added to a transaction;
+     * negative before the first initialization.
+     */
     private volatile int usedGeneration = NEVER;
 
     TransactionWriter(TransactionResources resources, Consumer<TransactionEvent> events) {

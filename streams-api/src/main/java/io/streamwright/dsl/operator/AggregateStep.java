@@ -19,7 +19,10 @@ public interface AggregateStep<K, V, A> {
         return (key, value, aggregate) -> adder.apply(key, value, aggregate == null ? initializer.apply() : aggregate);
     }
 
-    /** Returns a step for aggregates that the caller has initialized, possibly to null. */
+    /**
+     * Returns a function that calls {@code adder} with the aggregate as it is, even if null. The caller must have
+     * applied the initializer.
+     */
     @SuppressWarnings("NullAway") // an adder must accept null if its initializer returns null
     static <K, V, A> AggregateStep<K, V, A> adding(Aggregator<? super K, ? super V, A> adder) {
         return (key, value, aggregate) -> adder.apply(key, value, aggregate);

@@ -37,13 +37,21 @@ public final class AggregateStream<K, V, A> extends ContextualProcessor<@Nullabl
         this.role = role;
     }
 
-    /** Aggregates with an initializer and an aggregator. */
+    /**
+     * Returns the processor supplier for {@code KGroupedStream.aggregate} and {@code count}.
+     *
+     * @param role names the result's store and says how its updates are forwarded
+     */
     public static <K, V, A> ProcessorSupplier<@Nullable K, @Nullable V, K, Change<A>> aggregating(
             Initializer<A> initializer, Aggregator<? super K, ? super V, A> aggregator, TableRole role) {
         return adding(AggregateStep.adding(initializer, aggregator), role);
     }
 
-    /** Combines the values of each key. */
+    /**
+     * Returns the processor supplier for {@code KGroupedStream.reduce}.
+     *
+     * @param role names the result's store and says how its updates are forwarded
+     */
     public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, K, Change<V>> reducing(
             Reducer<V> reducer, TableRole role) {
         return adding(AggregateStep.adding(reducer), role);

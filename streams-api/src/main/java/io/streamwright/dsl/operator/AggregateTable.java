@@ -32,7 +32,11 @@ public final class AggregateTable<K, V, A> extends ContextualProcessor<K, Change
         this.role = role;
     }
 
-    /** Aggregates with an initializer, an adder and a subtractor. */
+    /**
+     * Returns the processor supplier for {@code KGroupedTable.aggregate} and {@code count}.
+     *
+     * @param role names the result's store and says how its updates are forwarded
+     */
     public static <K, V, A> ProcessorSupplier<K, Change<V>, K, Change<A>> aggregating(
             Initializer<A> initializer,
             Aggregator<? super K, ? super V, A> adder,
@@ -43,7 +47,11 @@ public final class AggregateTable<K, V, A> extends ContextualProcessor<K, Change
         return () -> new AggregateTable<>(adding, subtracting, role);
     }
 
-    /** Combines the values of each group. */
+    /**
+     * Returns the processor supplier for {@code KGroupedTable.reduce}.
+     *
+     * @param role names the result's store and says how its updates are forwarded
+     */
     public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<V>> reducing(
             Reducer<V> adder, Reducer<V> subtractor, TableRole role) {
         AggregateStep<K, V, V> adding = AggregateStep.adding(adder);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Change<V>(@Nullable V newValue, @Nullable V oldValue, boolean latest) {
 
-    /** Creates an update of the row's latest version. */
+    /** Creates an ordinary update, as opposed to an out-of-order update of a versioned table. */
     public Change(@Nullable V newValue, @Nullable V oldValue) {
         this(newValue, oldValue, true);
     }

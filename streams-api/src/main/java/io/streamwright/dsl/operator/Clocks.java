@@ -12,8 +12,13 @@ public final class Clocks {
     private Clocks() {}
 
     /**
-     * Opens a clock as {@link OperatorNotes#clock} does. With any other context, such as a mock, stream time is just
-     * the highest timestamp observed, and the listener is never called.
+     * Opens the clock that tracks an operator's stream time. If {@code context} is not a real task's, as with a mock,
+     * stream time is just the highest timestamp observed, and {@code listener} is never called.
+     *
+     * @param name the name of the operator's store; operators of a task that give the same name share a clock
+     * @param observedMs the highest timestamp in that store
+     * @param earliestResult maps a stream time to a lower bound for the timestamps of the operator's future results
+     * @param listener emits due results when time advances without a record, or after a commit interrupted emitting
      */
     public static OperatorClock open(
             ProcessingContext context,

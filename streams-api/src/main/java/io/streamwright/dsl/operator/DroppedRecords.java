@@ -5,7 +5,7 @@ import io.streamwright.topology.DropReason;
 import io.streamwright.topology.OperatorNotes;
 import org.slf4j.Logger;
 
-/** Counts the records that operators drop, and warns about them at the rate that the task allows. */
+/** Counts the records that DSL operators drop, and logs rate-limited warnings about them. */
 public final class DroppedRecords {
     private DroppedRecords() {}
 
@@ -19,7 +19,7 @@ public final class DroppedRecords {
         drop(logger, context, DropReason.LATE, detail);
     }
 
-    /** Drops the current update because its row has a newer one. */
+    /** Counts and logs the current table update as dropped, because the table already has a newer value for its key. */
     public static void superseded(Logger logger, ProcessingContext context, String detail) {
         drop(logger, context, DropReason.SUPERSEDED, detail);
     }

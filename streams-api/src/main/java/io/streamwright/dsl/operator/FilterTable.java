@@ -28,7 +28,12 @@ public final class FilterTable<K, V> extends ContextualProcessor<K, Change<V>, K
         this.role = role;
     }
 
-    /** Keeps the rows for which the predicate returns {@code accepted}. */
+    /**
+     * Returns the processor supplier that keeps the rows for which the predicate returns {@code accepted}.
+     *
+     * @param accepted true for {@code filter}, false for {@code filterNot}
+     * @param role names the result's store, if any, and says how its updates are forwarded
+     */
     public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<V>> where(
             Predicate<? super K, ? super V> predicate, boolean accepted, TableRole role) {
         return () -> new FilterTable<>(predicate, accepted, role);

@@ -24,7 +24,11 @@ public final class MapTableValues<K, V, VOut> extends ContextualProcessor<K, Cha
         this.role = role;
     }
 
-    /** Gives each row the value that the mapper returns. */
+    /**
+     * Returns the processor supplier that replaces each row's value with the result of {@code mapper}.
+     *
+     * @param role names the result's store, if any, and says how its updates are forwarded
+     */
     public static <K, V, VOut> ProcessorSupplier<K, Change<V>, K, Change<VOut>> with(
             ValueMapperWithKey<? super K, ? super V, ? extends @Nullable VOut> mapper, TableRole role) {
         return () -> new MapTableValues<K, V, VOut>(mapper, role);

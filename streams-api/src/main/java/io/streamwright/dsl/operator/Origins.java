@@ -11,7 +11,10 @@ public final class Origins {
 
     private Origins() {}
 
-    /** Forwards a record. The origin is ignored unless the context is an {@link OriginContext}. */
+    /**
+     * Forwards a buffered record, so that downstream processors see {@code origin} as its topic, partition and offset.
+     * If the context is not an {@link OriginContext}, the record is forwarded without that metadata.
+     */
     public static <K, V> void forward(
             ProcessorContext<K, V> context, Record<K, V> record, Optional<RecordMetadata> origin) {
         if (context instanceof OriginContext aware) {

@@ -18,10 +18,11 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The updates of a table that wait for the commit: one per serialized key, from the row last forwarded to the newest.
+ * A table's record cache: holds its updates until the commit, and merges those of a serialized key into one change from
+ * the last forwarded value to the newest.
  *
- * <p>They are kept serialized, because user code may change or reuse its objects meanwhile. They are forwarded in the
- * order of their last writes. A row that neither existed before nor exists now is no update.
+ * <p>Updates are kept serialized, because user code may change or reuse its objects meanwhile. They are forwarded in
+ * the order of their last writes. Nothing is forwarded for a row that neither existed before nor exists now.
  *
  * <p>Confined to the task's thread.
  *
@@ -34,7 +35,10 @@ final class PendingUpdates<K, V> {
     private final CacheAccounting accounting;
     private final Map<Object, Pending<K, V>> byKey = new HashMap<>();
 
-    /** The ends of a list in the order of last writes. A map in access order would also be reordered by look-ups. */
+    /**
+     * The head of the linked list of cached updates, which is ordered by last write; null if there are none. An
+     * access-ordered map would not do, because lookups would reorder it too.
+     */
     private @Nullable Pending<K, V> oldest;
 
     private @Nullable Pending<K, V> newest;
@@ -45,7 +49,12 @@ final class PendingUpdates<K, V> {
         this.sendsOldValues = sendsOldValues;
     }
 
-    /** Adds an update, whose {@code before} must not be null. */
+    /**
+     * Caches an update until the commit, merging it with any cached update of the same key.
+     *
+     * @param cause the record that caused the update, whose headers are forwarded with it
+     * @param update must include the replaced row ({@code before})
+     */
     void add(Record<K, ?> cause, RowUpdate<K, V> update) {
         Object id = update.after().id();
         Pending<K, V> pending = byKey.get(id);
@@ -85,10 +94,10 @@ final class PendingUpdates<K, V> {
     }
 
     /**
-     * Forwards the waiting updates. Updates that this causes wait for the next call.
+     * Forwards all cached updates downstream. Updates that are added during this call stay cached until the next one.
      *
-     * @throws StreamsException if a row cannot be deserialized. The other rows are forwarded first, because a handler may
-     *     let the transaction commit
+     * @throws StreamsException if a row cannot be deserialized. The other rows are forwarded first, because a handler
+     *     may let the transaction commit
      */
     void emit() {
         StreamsException unreadable = null;

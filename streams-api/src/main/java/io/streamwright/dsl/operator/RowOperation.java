@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 /** Computes the rows of a non-materialized table from those of its parent when a join looks them up. */
 public interface RowOperation<K extends @Nullable Object, V, VOut> {
 
-    /** One processor's instance of the operation. Confined to the task's thread. */
+    /**
+     * The function with which one join processor transforms the parent table's rows that it looks up. Confined to the
+     * task's thread.
+     */
     @FunctionalInterface
     interface Opened<K extends @Nullable Object, V, VOut> {
         /** Transforms a row. Null, as argument or result, means that there is no row. */
@@ -23,7 +26,10 @@ public interface RowOperation<K extends @Nullable Object, V, VOut> {
     /** Returns the names of the stores that the operation needs. */
     Set<String> stores();
 
-    /** Creates an instance for a processor, which must be connected to {@link #stores()}. */
+    /**
+     * Creates the function with which the processor of {@code context} transforms the rows it looks up. The processor
+     * must be connected to {@link #stores()}.
+     */
     Opened<K, V, VOut> open(ProcessorContext<?, ?> context);
 
     /** Returns an operation that maps the values of existing rows. */

@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record RowUpdate<K, V>(
         @Nullable V value, StoredRow<K, V> after, @Nullable StoredRow<K, V> before, long timestamp) {
-    /** Writes a row, see {@link TableStore#write}. */
+    /**
+     * Writes {@code value} to a table's store, or deletes the key if it is null, and returns the update to forward.
+     *
+     * @param before the key's current row, or null if the caller has not read it
+     */
     public static <K, V> RowUpdate<K, V> write(
             TableStore<K, V> store, K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before) {
         return new RowUpdate<>(value, store.write(key, value, timestamp, before), before, timestamp);

@@ -33,10 +33,13 @@ public final class StoredTable<K, V> {
     private final StateStore store;
     private final TableStore<K, V> rows;
     private final TableUpdates<K, V> updates;
-    /** Null if there is no time to live. */
+    /** Decides which rows have outlived the table's time to live; null if the table has none. */
     private final @Nullable RowExpiry<K> ttl;
 
-    /** Limits how many expired rows one transaction deletes. Expiry itself follows the task's stream time. */
+    /**
+     * Used only to limit how many expired rows one transaction deletes; null if the table has no time to live. Whether
+     * a row has expired depends on the task's stream time, not on this clock.
+     */
     private @Nullable OperatorClock clock;
 
     private StoredTable(
@@ -81,9 +84,11 @@ public final class StoredTable<K, V> {
     }
 
     /**
-     * Returns a row as last forwarded, which may be older than the row in the store; null if there was none.
+     * Returns the value that downstream operators last received for {@code key}; null if there was none. It is older
+     * than the value in the store while an update is cached.
      *
      * @param store a key-value, window or session store
+     * @param unforwarded the registry of cached updates
      */
     public static <K, V> @Nullable ValueAndTimestamp<V> forwarded(
             StateStore store, UnforwardedUpdates unforwarded, K key) {
@@ -119,7 +124,10 @@ public final class StoredTable<K, V> {
         return row == null || row.timestamp() <= timeMs - timeToLiveMs ? null : row;
     }
 
-    /** Returns the row that a record with this key and timestamp updates. */
+    /**
+     * Returns the stored row for {@code key}, which a record with {@code timestamp} is about to update. If the table
+     * has a time to live, expired rows are deleted first.
+     */
     StoredRow<K, V> row(K key, long timestamp) {
         expireBeforeUse(key, timestamp);
         return rows.row(key);
@@ -136,7 +144,7 @@ public final class StoredTable<K, V> {
      * retention, or that would write an expired row.
      *
      * @param cause the record that caused the update, with the row's key
-     * @param before the result of {@link #row}
+     * @param before the key's current row, from {@link #row}; may be null if the old value is not needed
      */
     void update(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before) {
         if (ttl != null && value != null && ttl.isExpired(timestamp)) {

@@ -4,15 +4,19 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import java.util.Optional;
 
 /**
- * A table operator whose {@link TableRole} is not known yet.
+ * A factory for the processor supplier of a table operator, called when the topology is built.
  *
- * <p>Whether a table is materialized or sends old values depends on downstream operators, so it is decided only when
- * the topology is built.
+ * <p>Whether a table is materialized or sends old values (its {@link TableRole}) depends on downstream operators, so it
+ * is not yet known at the DSL call.
  */
 @FunctionalInterface
 public interface TableOperation {
 
-    /** Returns the processor supplier for the given role. */
+    /**
+     * Returns the operator's processor supplier.
+     *
+     * @param role whether the table is materialized, caches its updates and sends old values
+     */
     ProcessorSupplier<?, ?, ?, ?> inRole(TableRole role);
 
     /** Returns when windows close, if this operator is a windowed aggregation. */
@@ -20,7 +24,10 @@ public interface TableOperation {
         return Optional.empty();
     }
 
-    /** Marks an operation as a windowed aggregation. */
+    /**
+     * Wraps the {@code operation} of a windowed aggregation so that it also reports {@code closing}, which tells
+     * downstream operators when its windows close.
+     */
     static TableOperation inWindows(WindowClosing closing, TableOperation operation) {
         return new TableOperation() {
             @Override

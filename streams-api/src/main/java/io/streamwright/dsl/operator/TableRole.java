@@ -4,11 +4,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The behavior that the complete topology requires of one table operator.
+ * How a table operator stores its rows and forwards its updates, as decided from the complete topology.
  *
  * @param store the store name; empty if the table is not materialized
+ * @param delivery whether updates are forwarded immediately or at commit
  * @param sendsOldValues whether a downstream operator needs old values
- * @param unforwarded the registry for pending updates; empty if no join needs it
+ * @param unforwarded the registry through which joins find the table's cached updates; empty if no join needs it
  * @param ofVersions whether a parent table is versioned
  * @param timeToLiveMs how long a row lives after its last update; empty if rows do not expire
  * @param needsFinalWindows whether a downstream operator relies on closed windows never changing
@@ -24,15 +25,22 @@ public record TableRole(
 
     /** When a materialized table forwards its updates. */
     public enum Delivery {
-        /** Immediately. */
+        /** Every update is forwarded downstream as soon as it is written. */
         EACH,
-        /** At commit, one per key and transaction. Used when caching is enabled. */
+        /** Updates are forwarded at commit, one per key and transaction. Used when caching is enabled. */
         WITH_COMMIT,
-        /** Immediately, as {@link CogroupUpdate}, to the node that merges a cogroup's updates. */
+        /**
+         * Every update goes immediately, as a {@link CogroupUpdate}, to the cogroup's merge node, which caches or
+         * forwards it.
+         */
         HANDED_OVER
     }
 
-    /** Creates the role of a table that is not joined and has no time to live. */
+    /**
+     * Creates the storage and forwarding settings of a table that is not joined and has no time to live.
+     *
+     * @param store the store name; empty if the table is not materialized
+     */
     public TableRole(Optional<String> store, boolean cached, boolean sendsOldValues) {
         this(
                 store,
@@ -44,7 +52,12 @@ public record TableRole(
                 false);
     }
 
-    /** Returns the role of a cogroup aggregator, which shares its store and leaves forwarding to the merge node. */
+    /**
+     * Returns the settings of a cogroup aggregator, which writes the shared {@code store} and leaves forwarding to the
+     * cogroup's merge node.
+     *
+     * @param needsFinalWindows whether a downstream operator relies on closed windows never changing
+     */
     public static TableRole sharing(String store, OptionalLong timeToLiveMs, boolean needsFinalWindows) {
         return new TableRole(
                 Optional.of(store),

@@ -29,7 +29,7 @@ public final class TableStores {
         return store instanceof KeepsHeaders keeping ? keeping.withoutHeaders() : store;
     }
 
-    /** Returns the serialized rows of a table's store. */
+    /** Casts a table's store to {@code TableStore}, which gives access to its rows in serialized form. */
     @SuppressWarnings("unchecked") // the store was built for this table
     public static <K, V> TableStore<K, V> serialized(StateStore store) {
         return (TableStore<K, V>) store;

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Forwards a materialized table's updates according to its {@link TableRole.Delivery}.
+ * Forwards a materialized table's updates: immediately, at commit or through a cogroup's merge node, as its {@link
+ * TableRole.Delivery} says.
  *
  * <p>Confined to the task's thread.
  */
@@ -18,7 +19,10 @@ public abstract sealed class TableUpdates<K, V> {
 
     private TableUpdates() {}
 
-    /** Returns the implementation for a role. A cache size of zero disables caching. */
+    /**
+     * Returns a forwarder that sends updates immediately, at commit or to a cogroup's merge node, as {@code role} says.
+     * A configured cache size of zero disables caching until commit.
+     */
     @SuppressWarnings("unchecked") // with HANDED_OVER, the child node expects CogroupUpdate values
     public static <K, V> TableUpdates<K, V> of(ProcessorContext<K, Change<V>> context, TableRole role) {
         return switch (role.delivery()) {
@@ -44,14 +48,17 @@ public abstract sealed class TableUpdates<K, V> {
                 : Long.parseLong(value.toString().trim());
     }
 
-    /** Registers this table's pending updates, if it caches any, for joins to consult. */
+    /**
+     * Registers this table's cached updates in {@code unforwarded} under {@code store}, so that joins can read the last
+     * forwarded values. Does nothing if the table does not cache.
+     */
     public void enter(UnforwardedUpdates unforwarded, StateStore store) {}
 
     /** Returns whether {@link #send} makes use of the old value. */
     abstract boolean usesOldValue();
 
     /**
-     * Forwards an update, now or later.
+     * Forwards a table update downstream, or holds it until the commit if caching is enabled.
      *
      * @param cause the record that caused the update, with the row's key
      */

@@ -35,7 +35,10 @@ public final class UnforwardedUpdates {
         return updates == null ? null : (PendingUpdates<K, V>) updates.get();
     }
 
-    /** Registers an aggregation that holds its windows back until they close. The caller must keep a reference to it. */
+    /**
+     * Registers the progress of the emit-on-close aggregation that writes {@code store}, so that joins can tell which
+     * windows it has emitted. The caller must keep a reference to {@code emission}, which is held weakly.
+     */
     public void enterEmission(StateStore store, Emission emission) {
         emissions.put(store, new WeakReference<>(emission));
     }
@@ -46,10 +49,12 @@ public final class UnforwardedUpdates {
         return Objects.requireNonNull(emission == null ? null : emission.get(), "emission of final results");
     }
 
-    /** The progress of an aggregation that emits on close. */
+    /** Tells which final results an aggregation with {@code EmitStrategy.onWindowClose()} has already emitted. */
     public interface Emission {
         /**
-         * Returns whether emission has reached a row whose window closes at {@code closeMs} (stream time minus grace).
+         * Returns whether the final result for a windowed key, if it has one, has already been emitted.
+         *
+         * @param closeMs the value of stream time minus grace at which the key's window closes
          */
         boolean hasEmitted(Windowed<?> key, long closeMs);
     }

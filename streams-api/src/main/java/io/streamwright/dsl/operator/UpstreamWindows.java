@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The operators of a task that decide which windows can still be updated at a point of the topology.
+ * The windowed aggregations and suppressions upstream of a node in the same task, which determine the windows for which
+ * the node can still receive updates.
  *
- * <p>Progress is the <em>settled end</em>: no update will arrive for a window that ends at or before it. It ignores cached updates, so
- * read it only while upstream caches are empty: in {@code init} and {@code emitPending}.
+ * <p>{@code settledEndMs} returns the window end up to which no more updates will arrive. It ignores cached updates, so
+ * call it only while upstream caches are empty: in {@code init} and {@code emitPending}.
  *
- * @param aggregations the windowed aggregations that feed this point
- * @param buffers the stores of the suppressions on the way
+ * @param aggregations the windowed aggregations that feed the node
+ * @param buffers the store names of the suppressions between them and the node
  * @param hasOtherInput whether updates also come from an input whose progress is unknown, such as a topic
- * @param hasSeveralPaths whether a join or merge is on the way
+ * @param hasSeveralPaths whether updates go through a join or merge before they reach the node
  */
 public record UpstreamWindows(
         List<WindowedTable> aggregations, List<String> buffers, boolean hasOtherInput, boolean hasSeveralPaths) {
@@ -43,7 +44,10 @@ public record UpstreamWindows(
         return endMs;
     }
 
-    /** Returns a lower bound for the timestamps of windows that end after a time; -1 if there is none. */
+    /**
+     * Returns a lower bound for the record timestamps of upstream results whose windows end after {@code timeMs}; -1 if
+     * no bound is known.
+     */
     public long firstEndingAfter(long timeMs) {
         return hasOtherInput
                 ? -1

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Merges the updates of several steps that aggregate into one store. Always materialized.
+ * The result table of a cogroup, which merges the updates of several processors that aggregate into one store. Always
+ * materialized.
  *
- * @param parents the aggregating steps, one per input stream
+ * @param parents the ids of the aggregating nodes, one per input stream
  * @param closing when windows close; empty if not windowed
  */
 public record Cogroup(

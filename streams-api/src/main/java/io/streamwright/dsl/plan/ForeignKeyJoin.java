@@ -29,7 +29,10 @@ public record ForeignKeyJoin(
         Materialization store)
         implements TableNode {
 
-    /** The node, topic and store names of the join's three stages. */
+    /**
+     * The node, topic and store names of a foreign-key join, by stage: sending subscriptions, responding to them in the
+     * right table's task, and joining the responses.
+     */
     public record Names(Registration registration, Responder responder, Response response) {}
 
     /**

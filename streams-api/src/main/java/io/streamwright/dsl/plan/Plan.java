@@ -58,7 +58,7 @@ public final class Plan {
         return node;
     }
 
-    /** Returns the names by which a node refers to its parents. */
+    /** Returns the topology names of the nodes that forward to {@code node}. */
     public List<String> parentNames(PlanNode node) {
         return node.parents().stream().map(id -> node(id).name()).toList();
     }
@@ -102,7 +102,8 @@ public final class Plan {
     }
 
     /**
-     * Returns all nodes in topological order, breaking ties by {@link PlanNode#turn()}.
+     * Returns all nodes in the order in which they are added to the topology: parents before children, and otherwise by
+     * build priority ({@link PlanNode#turn()}), which is normally the order of the DSL calls.
      *
      * @throws IllegalStateException if the plan has a cycle
      */

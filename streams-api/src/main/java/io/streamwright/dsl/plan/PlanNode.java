@@ -16,10 +16,13 @@ public sealed interface PlanNode
                 GlobalTableJoin,
                 StoreDeclaration {
 
-    /** Returns the node's id. Ids increase in recording order. */
+    /** Returns the node's id, which is unique in the logical plan. Ids increase in the order of the DSL calls. */
     int id();
 
-    /** Returns the name by which children refer to it in the topology. */
+    /**
+     * Returns the name of the topology node that emits this operation's output, which downstream nodes name as their
+     * parent.
+     */
     String name();
 
     /** Returns the ids of the input nodes. */
@@ -43,10 +46,13 @@ public sealed interface PlanNode
     /** Returns a copy with the given parents. */
     PlanNode withParents(List<Integer> newParents);
 
-    /** Calls the method for the kind of node. */
+    /** Calls the method of the visitor {@code cases} that corresponds to this node's type. */
     void match(Cases cases);
 
-    /** One method for each kind of node: a new kind breaks every caller at compile time. */
+    /**
+     * A visitor with one method for each type of plan node, so that a new type breaks every implementation at compile
+     * time.
+     */
     interface Cases {
         void streamSource(StreamSource node);
 

@@ -28,7 +28,10 @@ public record Repartition(
     public enum Payload {
         /** Stream records repartitioned automatically. The optimizer may merge several such topics into one. */
         STREAM,
-        /** Records of a stream in a merged topic that also feeds operators which accept null keys. */
+        /**
+         * Stream records including those with null keys, for a repartition topic that the optimizer has merged and that
+         * also feeds operators which accept null keys.
+         */
         STREAM_WITH_NULL_KEYS,
         /** Stream records of an explicit {@code repartition()} call. Never merged. */
         STREAM_AS_ASKED,

@@ -16,7 +16,10 @@ public record RepartitionRoute(String topic, Optional<String> filter, String sin
         return prefix.endsWith(SUFFIX) ? prefix : prefix + SUFFIX;
     }
 
-    /** Returns a route whose nodes are named after its topic. */
+    /**
+     * Returns the names of a repartition topic's nodes, formed by appending {@code -filter}, {@code -sink} and {@code
+     * -source} to {@code topic}.
+     */
     public static RepartitionRoute namedAfter(String topic) {
         return new RepartitionRoute(topic, Optional.of(topic + "-filter"), topic + "-sink", topic + "-source");
     }

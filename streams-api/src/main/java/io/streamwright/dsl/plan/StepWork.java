@@ -15,10 +15,11 @@ public sealed interface StepWork {
     record FixedKey(FixedKeyProcessorSupplier<?, ?, ?> supplier) implements StepWork {}
 
     /**
-     * One of the aggregations of a cogroup, whose role is known only when the topology is built.
+     * The processor that aggregates one input stream of a cogroup. Its supplier is created only when the topology is
+     * built, because it depends on downstream operators.
      *
-     * @param operation aggregates one stream
-     * @param store the store that all of them share
+     * @param operation creates the processor supplier
+     * @param store the store that all aggregators of the cogroup share
      */
     record Cogrouped(TableOperation operation, Materialization store) implements StepWork {}
 }

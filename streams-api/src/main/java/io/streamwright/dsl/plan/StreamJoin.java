@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A windowed stream-stream join.
+ * A windowed stream-stream join in the logical plan.
  *
- * @param left the id of the step that stores the left records
- * @param right the id of the step that stores the right records; equal to {@code left} in a single-store self-join
+ * @param left the id of the node that writes the left records to their window store
+ * @param right the id of the node that writes the right records to theirs; equal to {@code left} in a single-store
+ *     self-join
  * @param keepsUnmatched whether this is a left or outer join, which also accepts null keys
+ * @param work creates the join processors
  */
 public record StreamJoin(
         int id,

@@ -30,7 +30,10 @@ public record Suppression(
         return new Suppression(id, newParents, rule, buffer);
     }
 
-    /** Requires old values, which give the last emitted value while an update is buffered. */
+    /**
+     * Requires the parent table to send old values, from which the suppression learns a key's last emitted value when
+     * it buffers an update.
+     */
     @Override
     public OldValueDemand demand() {
         return OldValueDemand.REQUIRED;

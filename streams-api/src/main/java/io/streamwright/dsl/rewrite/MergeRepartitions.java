@@ -27,12 +27,13 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the repartition steps downstream of a key-changing operator with a single step directly after it.
+ * Implements the {@code merge.repartition.topics} optimization: replaces the repartitions downstream of a key-changing
+ * operator with a single one directly after it.
  *
  * <p>Candidates are chosen as in Kafka Streams, so that topics keep their names. If rekeyed streams are merged first,
- * the shared step follows the merge. A candidate is replaced only if every path into it comes from that point, through
- * operators that preserve keys and values. Otherwise some records would bypass the shared topic or reach the wrong
- * serde.
+ * the shared repartition follows the merge. A candidate is replaced only if every path into it comes from that point,
+ * through operators that preserve keys and values. Otherwise some records would bypass the shared topic or reach the
+ * wrong serde.
  *
  * <p>Used for one rewrite, on one thread.
  */
@@ -47,7 +48,10 @@ final class MergeRepartitions {
         plan.nodes().forEach(node -> parents.put(node.id(), new LinkedHashSet<>(node.parents())));
     }
 
-    /** Returns the plan with its repartition steps merged. */
+    /**
+     * Returns a copy of the logical plan in which the operators downstream of a key change share one repartition topic
+     * where possible.
+     */
     static Plan in(Plan plan) {
         MergeRepartitions merging = new MergeRepartitions(plan);
         merging.placeBelowMerges(merging.byChangeOfKeys()).forEach(merging::replace);
@@ -82,8 +86,11 @@ final class MergeRepartitions {
     }
 
     /**
-     * Plans a key-changing operator's shared repartition topic after the last downstream {@code merge()} that precedes
-     * all of its repartitions, if there is one.
+     * Chooses the node after which each shared repartition topic is inserted: the last {@code merge()} between the
+     * key-changing operator and all of its repartitions, or else that operator itself.
+     *
+     * @param byChangeOfKeys the repartitions that may share a topic, by the id of their key-changing operator
+     * @return the same repartitions, by the id of the chosen node
      */
     private Map<Integer, Set<Repartition>> placeBelowMerges(Map<Integer, Set<Repartition>> byChangeOfKeys) {
         Map<Integer, Set<Repartition>> result = new LinkedHashMap<>(byChangeOfKeys);
@@ -156,7 +163,12 @@ final class MergeRepartitions {
         parents.put(single.id(), new LinkedHashSet<>(Set.of(origin)));
     }
 
-    /** Returns whether all paths into a node carry unchanged records from the origin, and collects the nodes on them. */
+    /**
+     * Returns whether node {@code id} receives records only from node {@code origin}, through operators across which a
+     * repartition may be moved.
+     *
+     * @param paths collects the ids of the nodes visited
+     */
     private boolean isFedOnlyBy(int origin, int id, Set<Integer> paths) {
         return !paths.add(id)
                 || parentsOf(id).stream()
@@ -175,7 +187,13 @@ final class MergeRepartitions {
                         || plan.node(id) instanceof GlobalTableJoin);
     }
 
-    /** Returns whether a moved operator also feeds one that did not ask for a repartition, and so expects null keys. */
+    /**
+     * Returns whether the shared repartition topic must keep records with null keys, because it will also feed an
+     * operator that needed no repartitioning.
+     *
+     * @param moved the ids of the nodes between the shared topic and the repartitions that it replaces, including those
+     *     repartitions
+     */
     private boolean hasOtherConsumers(Set<Integer> moved) {
         return parents.keySet().stream()
                 .filter(id -> !moved.contains(id) && !removed.contains(id))

@@ -28,7 +28,11 @@ final class MergeSources {
         this.callSites = callSites;
     }
 
-    /** Returns the plan with one source for each set of topics. */
+    /**
+     * Returns a copy of the logical plan in which streams that read the same topics or pattern share one source node.
+     *
+     * @param callSites finds the location in user code that created a node, for error messages
+     */
     static Plan in(Plan plan, Function<PlanNode, Optional<CallSite>> callSites) {
         return new MergeSources(callSites).merge(plan);
     }

@@ -21,7 +21,11 @@ public final class Rewriting {
         return rewrite(plan, optimizations, node -> Optional.empty());
     }
 
-    /** Rewrites a plan, and names the call sites of conflicting nodes in errors. */
+    /**
+     * Returns the logical plan with duplicate sources merged and the enabled optimizations applied.
+     *
+     * @param callSites finds the location in user code that created a node, for errors about conflicting sources
+     */
     public static Plan rewrite(
             Plan plan, Set<Optimization> optimizations, Function<PlanNode, Optional<CallSite>> callSites) {
         Plan result = MergeSources.in(plan, callSites);

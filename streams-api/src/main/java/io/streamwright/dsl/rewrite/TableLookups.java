@@ -30,8 +30,10 @@ public final class TableLookups {
     }
 
     /**
-     * Returns the lookup for a table. The caller chooses the types, since the plan is untyped.
+     * Returns the object through which a join reads a table's rows. The caller chooses the types, since the plan is
+     * untyped.
      *
+     * @param table the id of the table's node in the logical plan
      * @throws IllegalStateException if the node is not a table, or is neither materialized nor derived from tables
      */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // types were checked at the DSL call
@@ -40,12 +42,14 @@ public final class TableLookups {
     }
 
     /**
-     * Returns how long a join needs the windows of a table. If the progress of its input is unknown, the store's retention applies for
-     * a stream. A table keeps its own rows without limit, and so the windows are kept too.
+     * Returns the rule that keeps a windowed table's windows from expiring while a join may still look them up.
      *
-     * @param holder the name of the joining node
-     * @param table the table that it looks up
-     * @param input the node whose records cause the look-ups
+     * <p>If it is unknown which windows the input can still refer to, a stream input gets just the store's own
+     * retention. For a table input, whose rows are kept without limit, the windows are kept without limit too.
+     *
+     * @param holder the name of the join node
+     * @param table the node id of the table that the join looks up
+     * @param input the id of the node whose records cause the lookups
      */
     public WindowRetention retention(String holder, int table, int input) {
         UpstreamWindows origin = WindowLineage.of(plan, input);

@@ -40,7 +40,10 @@ public final class TableRoles {
         this.plan = plan;
     }
 
-    /** Analyzes all tables of a plan. */
+    /**
+     * Determines, for every table of the logical plan, whether it is materialized, sends old values and is looked up by
+     * a join.
+     */
     public static TableRoles in(Plan plan) {
         TableRoles roles = new TableRoles(plan);
         plan.nodes().forEach(roles::takeIn);
@@ -70,7 +73,10 @@ public final class TableRoles {
                 store.isPresent() && finalWindowStores.contains(store.get().storeName()));
     }
 
-    /** Returns the role of the operators that aggregate into the store of a cogroup. */
+    /**
+     * Returns the settings of a cogroup's aggregators, which all write {@code store} and leave forwarding to the
+     * cogroup's merge node.
+     */
     public TableRole roleSharing(Materialization store) {
         return TableRole.sharing(
                 store.storeName(), store.timeToLiveMs(), finalWindowStores.contains(store.storeName()));
@@ -127,7 +133,8 @@ public final class TableRoles {
     }
 
     /**
-     * Both sides must send old values: the left for its previous foreign key, the right for what subscribers last saw.
+     * Marks both input tables of a foreign-key join as looked up and as sending old values. The left's old value gives
+     * the previous foreign key, and the right's is the value that subscribers last received.
      */
     private void takeInForeignKeyJoin(ForeignKeyJoin join) {
         makeSend(table(join.right()), true);
@@ -154,7 +161,10 @@ public final class TableRoles {
         return result;
     }
 
-    /** Like {@link #makeBeKept}, but lookups also return a row's last emitted value while a newer update is cached. */
+    /**
+     * Prepares a table for lookups by a table-table join: materializes it or the tables it derives from, and makes a
+     * row's last emitted value available while a newer update is cached.
+     */
     private void makeBeLookedUp(TableNode table) {
         lookedUp.addAll(makeBeKept(table));
     }

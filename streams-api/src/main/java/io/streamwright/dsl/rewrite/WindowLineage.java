@@ -24,7 +24,10 @@ public final class WindowLineage {
         this.plan = plan;
     }
 
-    /** Returns the operators that feed a node's output, including the node itself. */
+    /**
+     * Returns the windowed aggregations and suppressions that feed the node with id {@code node} within its task,
+     * including the node itself.
+     */
     public static UpstreamWindows of(Plan plan, int node) {
         WindowLineage lineage = new WindowLineage(plan);
         lineage.visit(node);

@@ -12,7 +12,7 @@ public final class BranchedSettings<K extends @Nullable Object, V extends @Nulla
         super(branched);
     }
 
-    /** For a branch without settings. */
+    /** Returns the default settings of a branch: no name, function or consumer. */
     public static <K extends @Nullable Object, V extends @Nullable Object> BranchedSettings<K, V> none() {
         return new BranchedSettings<>(new Nothing<>());
     }

@@ -40,7 +40,10 @@ public final class DistinctSettings<I extends @Nullable Object>
         return storeSupplier != null ? storeSupplier.name() : storeName;
     }
 
-    /** Returns the user-provided identity serde, or null. */
+    /**
+     * Returns the user-provided serde for the value by which {@code distinct} detects duplicates, or null if there is
+     * none.
+     */
     public @Nullable Serde<I> serde() {
         return keySerde;
     }
@@ -69,7 +72,12 @@ public final class DistinctSettings<I extends @Nullable Object>
         return Distinctness.within(windowMs, keptMs);
     }
 
-    /** Returns a new builder for the store of identities already emitted. */
+    /**
+     * Returns a new builder for the window store in which {@code distinct} remembers the records it has forwarded.
+     *
+     * @param distinctness determines the store's window size and retention
+     * @param serde for the value by which duplicates are detected; null for the configured default
+     */
     public StoreBuilder<?> builder(String name, Distinctness distinctness, @Nullable Serde<I> serde) {
         StoreBuilder<?> builder = storeSupplier instanceof WindowBytesStoreSupplier given
                 ? builder(given, serde)

@@ -10,9 +10,10 @@ import java.util.function.Supplier;
  *
  * @param queryable whether the user named the store, which forces materialization
  * @param builder creates a new store builder on each call
- * @param historyRetentionMs empty if the store is not versioned
+ * @param historyRetentionMs how long a versioned store keeps old versions; empty if the store is not versioned
  * @param timeToLiveMs how long a row lives after its last update; empty if rows do not expire
- * @param windows the window definition, see {@link io.streamwright.topology.StoreContent}
+ * @param windows the aggregation's window definition as text, used to detect changes between deployments; empty if not
+ *     windowed
  */
 public record Materialization(
         String storeName,
@@ -39,7 +40,11 @@ public record Materialization(
         this(storeName, queryable, cached, builder, OptionalLong.empty());
     }
 
-    /** Returns a copy for an aggregation over these windows. */
+    /**
+     * Returns a copy that records the window definition of the aggregation that writes this store.
+     *
+     * @param definition text such as "gap 5000 ms", compared at later startups to detect changed windows
+     */
     public Materialization inWindows(String definition) {
         return new Materialization(
                 storeName, queryable, cached, builder, historyRetentionMs, timeToLiveMs, Optional.of(definition));

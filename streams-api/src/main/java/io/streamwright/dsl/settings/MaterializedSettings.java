@@ -74,7 +74,10 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
                 Optional.empty());
     }
 
-    /** Rejects versions and a time to live, which a global table does not support. */
+    /**
+     * Checks that these settings suit the global table of {@code topic}: throws if they specify a versioned store or a
+     * time to live.
+     */
     public void checkGlobal(String topic) {
         if (storeSupplier instanceof VersionedBytesStoreSupplier) {
             throw new TopologyException("the global table of topic " + topic + " cannot be versioned: give store "
@@ -134,7 +137,9 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
         }
     }
 
-    /** Ignores the caching setting, because caching would lose versions. */
+    /**
+     * Returns the builder for a versioned store. The caching setting is ignored, because caching would lose versions.
+     */
     private StoreBuilder<?> versioned(VersionedBytesStoreSupplier versions, SerdePair<K, V> serdes) {
         StoreBuilder<?> builder = Stores.versionedKeyValueStoreBuilder(versions, serdes.key(), serdes.value());
         setLogging(builder);

@@ -79,7 +79,7 @@ public final class StreamJoinedSettings<
     }
 
     /**
-     * Returns the window store of the left stream.
+     * Returns the definition of the window store for the join's left stream.
      *
      * @param generated the name prefix to use if the user set no store name
      * @param suffix the suffix for a user-provided store name
@@ -89,7 +89,12 @@ public final class StreamJoinedSettings<
         return window(thisStoreSupplier, storeName(generated, suffix), serdes, windows, retentionMs);
     }
 
-    /** Returns the window store of the right stream; see {@link #leftStore}. */
+    /**
+     * Returns the definition of the window store for the join's right stream.
+     *
+     * @param generated the name prefix to use if the user set no store name
+     * @param suffix the suffix for a user-provided store name
+     */
     public Materialization rightStore(
             String generated, String suffix, SerdePair<K, V2> serdes, JoinWindows windows, long retentionMs) {
         return window(otherStoreSupplier, storeName(generated, suffix), serdes, windows, retentionMs);
@@ -156,7 +161,12 @@ public final class StreamJoinedSettings<
                         store.timeOrdered());
     }
 
-    /** Returns the store of records that have no match yet. The parameters are as for {@link #leftStore}. */
+    /**
+     * Returns the definition of the store in which a left or outer join buffers records that have no match yet.
+     *
+     * @param generated the name prefix to use if the user set no store name
+     * @param suffix the suffix for a user-provided store name
+     */
     public Materialization pendingStore(String generated, String suffix) {
         String start = thisStoreSupplier != null ? thisStoreSupplier.name() : storeName;
         String given = NamedSettings.suffixed(start, suffix);
@@ -173,7 +183,10 @@ public final class StreamJoinedSettings<
                                 Serdes.ByteArray()))));
     }
 
-    /** Returns the requested store type, or else the type of the left store if that is built-in, or else null. */
+    /**
+     * Returns the store type for the join's unmatched records: the one that the user set, or else that of the left
+     * window store if it is built-in, or else null for the configured default.
+     */
     private @Nullable DslStoreSuppliers pendingKind() {
         if (dslStoreSuppliers == null && thisStoreSupplier instanceof BuiltInWindowStore store) {
             return store.location() == StoreLocation.IN_MEMORY

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A processor that cannot change record keys, so its output needs no repartitioning (KIP-820).
  *
- * <p>Threading and life cycle are the same as for a {@link Processor}.
+ * <p>Like a {@link Processor}, it runs only on its task's worker thread, and is closed and replaced by a new instance
+ * when a transaction aborts. Keep durable state in a store.
  */
 @FunctionalInterface
 public interface FixedKeyProcessor<

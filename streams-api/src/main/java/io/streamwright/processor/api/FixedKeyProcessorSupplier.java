@@ -10,7 +10,10 @@ public interface FixedKeyProcessorSupplier<
                 KIn extends @Nullable Object, VIn extends @Nullable Object, VOut extends @Nullable Object>
         extends ConnectedStoreProvider, Supplier<FixedKeyProcessor<KIn, VIn, VOut>> {
 
-    /** Returns a new processor on every call. Each task has its own processor and replaces it after an abort. */
+    /**
+     * Returns a new processor on every call. Each task has its own processor, and replaces it when a transaction
+     * aborts.
+     */
     @Override
     FixedKeyProcessor<KIn, VIn, VOut> get();
 }

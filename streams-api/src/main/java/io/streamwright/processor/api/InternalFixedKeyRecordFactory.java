@@ -2,7 +2,10 @@ package io.streamwright.processor.api;
 
 import org.jspecify.annotations.Nullable;
 
-/** The name under which tests written for Kafka Streams call {@link FixedKeyRecord#of}. */
+/**
+ * Creates fixed-key records by calling {@link FixedKeyRecord#of}. It exists so that tests written for Kafka Streams,
+ * which has a factory of this name, still compile.
+ */
 public final class InternalFixedKeyRecordFactory {
 
     private InternalFixedKeyRecordFactory() {}

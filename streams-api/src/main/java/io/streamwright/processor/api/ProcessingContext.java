@@ -28,8 +28,10 @@ public interface ProcessingContext {
     TaskId taskId();
 
     /**
-     * Returns the id of the current transaction or, during {@code init}, of the next one. A retried transaction has the
-     * same id, which lets external systems detect retries. See {@link TransactionId} for the limits.
+     * Returns the id of the task's current transaction or, during {@code init}, of the next one. A {@link
+     * TransactionId} consists of the task id and the input offsets at which the transaction began. A retried
+     * transaction therefore has the same id, which lets external systems detect retries, though not deduplicate single
+     * records.
      */
     default TransactionId transactionId() {
         throw new UnsupportedOperationException(getClass().getName() + " has no transactions");

@@ -13,7 +13,10 @@ public interface ProcessorSupplier<
                 VOut extends @Nullable Object>
         extends ConnectedStoreProvider, Supplier<Processor<KIn, VIn, KOut, VOut>> {
 
-    /** Returns a new processor on every call. Each task has its own processor and replaces it after an abort. */
+    /**
+     * Returns a new processor on every call. Each task has its own processor, and replaces it when a transaction
+     * aborts.
+     */
     @Override
     Processor<KIn, VIn, KOut, VOut> get();
 }

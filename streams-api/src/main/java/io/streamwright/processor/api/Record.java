@@ -18,7 +18,10 @@ public class Record<K extends @Nullable Object, V extends @Nullable Object> impl
     private final V value;
     private final long timestamp;
 
-    /** Allocated lazily, because most records have no headers and each operator creates a record. */
+    /**
+     * The record's headers, or null while it has none. Allocated lazily, because most records have no headers and each
+     * operator creates a record.
+     */
     private @Nullable Headers headers;
 
     /**

@@ -37,7 +37,8 @@ public class AssignmentConfigs {
     }
 
     /**
-     * Creates a configuration with the rack-aware strategy {@code none} and no costs.
+     * Creates a configuration with the rack-aware strategy {@code none}, leaving the rack-aware traffic and non-overlap
+     * costs unset.
      *
      * @throws ConfigException if a value is not allowed
      */

@@ -115,7 +115,7 @@ public class KafkaStreamsAssignment {
             return this == other || (other instanceof AssignedTask that && id.equals(that.id) && type == that.type);
         }
 
-        /** Returns for example {@code 0_3 ACTIVE}. */
+        /** Returns the task id and type, for example {@code 0_3 ACTIVE}. */
         @Override
         public String toString() {
             return id + " " + type;

@@ -135,9 +135,11 @@ public final class TaskAssignmentUtils {
     }
 
     /**
-     * Swaps standbys between processes like {@link #optimizeRackAwareActiveTasks}, counting only changelog traffic. A
+     * Swaps standbys between processes to minimize the combined cost of cross-rack changelog reads and standby moves. A
      * standby never moves to a process that already hosts the task, and no move reduces the task's spread across {@code
      * rack.aware.assignment.tags}.
+     *
+     * <p>Does nothing if the rack-aware strategy is {@code none}, a cost is unset or a rack is unknown.
      *
      * @param kafkaStreamsAssignments modified in place; missing processes are added
      */

@@ -12,7 +12,7 @@ public interface TaskInfo {
     /** Returns whether the task has stores, with or without changelogs. */
     boolean isStateful();
 
-    /** Returns the names of its stores. */
+    /** Returns the names of the task's state stores. */
     Set<String> stateStoreNames();
 
     /** Returns the task's source and changelog partitions. */

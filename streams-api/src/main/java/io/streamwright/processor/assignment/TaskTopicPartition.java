@@ -16,6 +16,6 @@ public interface TaskTopicPartition {
     /** Returns whether a store is restored from the partition, which may also be a source. */
     boolean isChangelog();
 
-    /** Returns the racks that have a replica of it; empty if they are not known. */
+    /** Returns the racks of the brokers that have a replica of the partition; empty if they are not known. */
     Optional<Set<String>> rackIds();
 }

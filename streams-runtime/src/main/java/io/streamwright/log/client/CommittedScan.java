@@ -21,8 +21,10 @@ public final class CommittedScan {
     private CommittedScan() {}
 
     /**
-     * Hands records to a visitor until it returns false or the end offset is reached, and returns whether it was reached.
+     * Passes a partition's committed records, from its start, to {@code visitor} until it returns false or {@code
+     * endOffset} is reached.
      *
+     * @return whether {@code endOffset} was reached
      * @throws TimeoutException if the position does not advance for a minute
      */
     public static boolean scan(LogClient log, TopicPartition partition, long endOffset, Predicate<LogRecord> visitor) {

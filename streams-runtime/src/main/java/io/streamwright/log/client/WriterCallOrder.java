@@ -18,10 +18,13 @@ public final class WriterCallOrder<T> {
 
     private Owner owner;
 
-    /** Kept until a commit or abort is known to have succeeded. */
+    /**
+     * The writer's state for the open transaction; null if there is none. Kept until a commit or abort is known to have
+     * succeeded.
+     */
     private @Nullable T transaction;
 
-    /** The last commit or abort, until its result is applied. */
+    /** The last commit or abort request with its future; null once a later call has processed its result. */
     private @Nullable Ending ending;
 
     private boolean endRequested;
@@ -39,7 +42,10 @@ public final class WriterCallOrder<T> {
         return new Owner("transaction of writer " + transactionalId);
     }
 
-    /** Begins a transaction, whose state is created only if the previous one has ended. */
+    /**
+     * Begins a transaction and creates its state with {@code next}. Throws, without calling {@code next}, if the
+     * previous transaction has not ended.
+     */
     public void begin(Supplier<T> next) {
         settle();
         if (transaction != null) {
@@ -59,7 +65,10 @@ public final class WriterCallOrder<T> {
         return transaction;
     }
 
-    /** Applies the result of the last commit or abort. */
+    /**
+     * Clears the open transaction if its commit or abort has succeeded. Throws if that request is still in flight, the
+     * writer is closed, or the transaction belongs to another thread.
+     */
     private void settle() {
         Ending last = ending;
         boolean hasEnded = last != null && last.reply().isDone();
@@ -95,7 +104,10 @@ public final class WriterCallOrder<T> {
         }
     }
 
-    /** Aborts the open transaction with the given function. Without one, fails only after a commit. */
+    /**
+     * Aborts the open transaction by calling {@code abortOpen}. If no transaction is open, the returned future fails if
+     * the last one was committed, and succeeds otherwise.
+     */
     public CompletableFuture<@Nullable Void> abort(Function<T, CompletableFuture<@Nullable Void>> abortOpen) {
         settle();
         if (transaction != null) {
@@ -108,12 +120,19 @@ public final class WriterCallOrder<T> {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Ends a transaction locally, when the log holds nothing of it to commit or abort. */
+    /**
+     * Ends the open transaction without a commit or abort request, for a transaction that sent no records or offsets.
+     */
     public void endEmpty() {
         transaction = null;
     }
 
-    /** Tracks a commit or abort. Returns the caller's future, which completes once the writer takes calls again. */
+    /**
+     * Registers a commit or abort request as in flight, so that the writer rejects other calls until {@code reply}
+     * completes.
+     *
+     * @return a future for the response converted by {@code toResult}; the writer accepts calls again when it completes
+     */
     public <V extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> end(
             boolean isCommit, CompletableFuture<V> reply, Function<V, R> toResult) {
         endRequested = true;

@@ -38,7 +38,9 @@ public final class EmbeddedLog implements AutoCloseable {
     private final PublishedTopics topics;
     private final LogLoop loop;
     private final LogCleaner cleaner;
-    /** Null if the log is driven manually. */
+    /**
+     * The thread that runs the event loop; null if the log was opened with {@link #byHand}, where callers run the loop.
+     */
     private final @Nullable LoopThread thread;
 
     // Volatile: set once after recovery, read by the closing thread.
@@ -110,7 +112,10 @@ public final class EmbeddedLog implements AutoCloseable {
         }
     }
 
-    /** Runs all work that is due. Only for a manually driven log. */
+    /**
+     * Runs the event loop on the calling thread until no request or timeout is due. Only for a log opened with {@link
+     * #byHand}.
+     */
     public void step() {
         boolean more = true;
         while (more) {
@@ -140,7 +145,10 @@ public final class EmbeddedLog implements AutoCloseable {
         return stopping;
     }
 
-    /** Sends a request; waits only while too many bytes are in flight. */
+    /**
+     * Queues a request for the event loop without waiting for its response. Blocks while the queued requests exceed
+     * their size limit.
+     */
     void post(LogRequest request) {
         loop.post(request);
     }

@@ -70,7 +70,10 @@ public final class EmbeddedLogProvider implements LogProvider {
                         isApplication ? shared.pinnedClient(opener, release) : shared.client(opener, release));
     }
 
-    /** Returns the canonical path, which need not exist yet. */
+    /**
+     * Returns the canonical path of the directory in an {@code embedded:PATH} address. The directory need not exist
+     * yet.
+     */
     private static Path canonical(String address) {
         String path = address.substring(DIRECTORY_PREFIX.length());
         if (path.isBlank()) {

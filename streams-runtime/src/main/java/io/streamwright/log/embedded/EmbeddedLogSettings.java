@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings of an embedded log.
  *
- * @param flush the durability of commits
+ * @param flush whether a commit survives a crash of the machine, or only of the process
  * @param limits memory and time limits
- * @param steps how the steps of a transaction are grouped into writes
+ * @param steps whether a transaction's data, outcome and end markers may share one storage write
  * @param faults fault injection hook for tests
  */
 public record EmbeddedLogSettings(FlushMode flush, LogLimits limits, WriteSteps steps, FaultPoints faults) {
@@ -83,7 +83,10 @@ public record EmbeddedLogSettings(FlushMode flush, LogLimits limits, WriteSteps 
         throw new InvalidConfigurationException(name + "=" + value + " is less than " + min);
     }
 
-    /** Returns a copy with the given grouping of writes. */
+    /**
+     * Returns a copy in which {@code otherSteps} decides whether a transaction's data, outcome and end markers may
+     * share one storage write.
+     */
     public EmbeddedLogSettings with(WriteSteps otherSteps) {
         return new EmbeddedLogSettings(flush, limits, otherSteps, faults);
     }

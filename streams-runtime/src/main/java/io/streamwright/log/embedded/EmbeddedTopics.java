@@ -42,7 +42,10 @@ import org.jspecify.annotations.Nullable;
  */
 record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     private static final int MAX_NAME_LENGTH = 249;
-    /** Each partition of a topic costs memory for as long as the log is open, whether it is used or not. */
+    /**
+     * The maximum number of partitions of a topic. Each partition costs memory for as long as the log is open, even if
+     * it is unused.
+     */
     static final int MAX_PARTITIONS = 100_000;
 
     private static final Pattern LEGAL_NAME = Pattern.compile("[a-zA-Z0-9._-]{1," + MAX_NAME_LENGTH + "}");

@@ -28,10 +28,10 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes transactions to the embedded log by batching records and sending the batches to the loop.
+ * The transactional producer of the embedded log, which batches records and sends the batches to the log's event loop.
  *
  * <p>Each transaction is confined to one thread; another thread may begin the next. The loop reports results through
- * futures and the shared transaction object, which the writer checks on its next call.
+ * futures and a shared {@code WriterTransaction}, which the writer checks on its next call.
  */
 final class EmbeddedWriter implements TransactionalWriter {
     /** Kafka's default {@code offset.metadata.max.bytes}. */
@@ -44,7 +44,10 @@ final class EmbeddedWriter implements TransactionalWriter {
     private final OpenTransactionWork work = new OpenTransactionWork();
     private ProducerIdentity producer;
 
-    /** The response to the last commit or abort, which has the identity for the next transaction. */
+    /**
+     * The response to the last commit or abort, which has the producer id and epoch for the next transaction; null
+     * before the first.
+     */
     private @Nullable CompletableFuture<EndTransaction.Reply> lastEnd;
 
     EmbeddedWriter(EmbeddedLog log, String transactionalId, ProducerIdentity producer) {
@@ -93,7 +96,7 @@ final class EmbeddedWriter implements TransactionalWriter {
         buffer.add(timestamp, key, value, headers);
     }
 
-    /** Returns the open transaction if it can still be committed. */
+    /** Returns the open transaction; throws if there is none or it can no longer commit. */
     private WriterTransaction writable() {
         WriterTransaction open = order.current();
         KafkaException failure = open.failure();
@@ -214,7 +217,10 @@ final class EmbeddedWriter implements TransactionalWriter {
         work.dropUnsent();
     }
 
-    /** The open transaction's unsent requests and progress. */
+    /**
+     * Tracks the requests of the open transaction: the unsent ones, whether any was sent, and the sequence numbers of
+     * its offset commits.
+     */
     private static final class OpenTransactionWork {
         private final Map<String, Integer> offsetSequences = new HashMap<>();
         private List<LogRequest> unsent = new ArrayList<>();

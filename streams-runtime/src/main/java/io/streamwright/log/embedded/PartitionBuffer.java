@@ -49,9 +49,11 @@ final class PartitionBuffer {
     }
 
     /**
-     * Returns the size of the record, for {@link #isFullFor}.
+     * Returns an upper bound for the size in bytes of a batch with only this record, to be passed to {@link
+     * #isFullFor}.
      *
-     * @throws org.apache.kafka.common.errors.RecordTooLargeException if the topic does not allow it
+     * @throws org.apache.kafka.common.errors.RecordTooLargeException if that size exceeds the topic's {@code
+     *     max.message.bytes}
      */
     long checkedSize(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
         long bytes = BatchBuilder.sizeOfSingle(key, value, headers);
@@ -67,7 +69,7 @@ final class PartitionBuffer {
         return builder.isEmpty();
     }
 
-    /** Seals the batch with the next sequence number. */
+    /** Returns the buffered records as a batch that starts at the next sequence number, and empties the buffer. */
     RecordBatch seal(ProducerIdentity producer) {
         int baseSequence = nextSequence;
         // Sequence numbers wrap around to 0.
@@ -75,7 +77,7 @@ final class PartitionBuffer {
         return builder.seal(producer.producerId(), producer.epoch(), baseSequence);
     }
 
-    /** Begins a transaction: sequences count from 0 in each. */
+    /** Drops the buffered records and resets the sequence number to 0, for a new transaction. */
     void reset() {
         builder.clear();
         nextSequence = 0;

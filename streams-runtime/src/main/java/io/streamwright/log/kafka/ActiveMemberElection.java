@@ -8,13 +8,13 @@ import java.util.Map;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 
 /**
- * Elects the single active member of an exclusive group: the most recently active one, with ties going to the smaller
- * member id. The other members fail.
+ * Elects the active member of a consumer group that allows only one: the most recently active member, with ties going
+ * to the smaller member id. The other members fail.
  *
  * <p>Member metadata is a format byte and the last generation in which the member was active, or -1. An assignment is a
  * format byte and 1 for active or 0 for rejected.
  *
- * <p>Confined to the membership thread.
+ * <p>Confined to the thread that polls the group's consumer.
  */
 final class ActiveMemberElection implements GroupParticipant {
     private static final byte FORMAT = 1;
@@ -58,8 +58,9 @@ final class ActiveMemberElection implements GroupParticipant {
     }
 
     /**
-     * Records that this member is active.
+     * Records that the rebalance elected this member as the group's only active one.
      *
+     * @param part this member's encoded assignment, which says whether it was elected
      * @throws GroupMaxSizeReachedException if another member was elected
      */
     @Override

@@ -27,7 +27,7 @@ final class BrokerSettings {
 
     static final String MAX_TRANSACTION_TIMEOUT = "transaction.max.timeout.ms";
 
-    /** Counted in characters, despite its name. */
+    /** The broker setting that limits the metadata of a committed offset. It counts characters, despite its name. */
     static final String MAX_OFFSET_METADATA = "offset.metadata.max.bytes";
 
     private static final long DEFAULT_DELETE_RETENTION_MS = 86_400_000;

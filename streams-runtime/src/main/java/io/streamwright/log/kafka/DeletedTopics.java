@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that a topic was deleted while it is read. A consumer would silently wait for it, and continue in a new topic of that name
- * at its old offset.
+ * Detects that a topic was deleted while it is read. A consumer would silently wait for it, and continue in a new topic
+ * of that name at its old offset.
  *
- * <p>Owner: the reader, which never waits for the broker's response.
+ * <p>Confined to the consumer's thread, which it never blocks on a broker's response.
  */
 final class DeletedTopics {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedTopics.class);
@@ -34,18 +34,25 @@ final class DeletedTopics {
     private final Admin admin;
     private final Clock clock;
     private final boolean rejectsRecreated;
-    /** The topic id to which each position above 0 belongs; empty while that is being looked up. */
+    /**
+     * The topic id first seen for each partition whose position is above 0, to detect a recreated topic; empty while it
+     * is being looked up.
+     */
     private final Map<TopicPartition, Optional<Uuid>> ids = new HashMap<>();
-    /** Partitions of recreated topics. The consumer gets one interval to find their positions out of range. */
+    /**
+     * Partitions whose topic id has changed. They fail only at the next check, so that the consumer can first report
+     * their positions as out of range.
+     */
     private final Set<TopicPartition> suspects = new HashSet<>();
 
     private long lastRequestNanos;
     private Map<String, KafkaFuture<TopicDescription>> pending = Map.of();
 
     /**
-     * Creates a detector.
+     * Creates a detector of deleted topics.
      *
-     * @param rejectsRecreated false if the reader's user compares topic ids itself
+     * @param rejectsRecreated whether a topic that was deleted and recreated is an error too; false if the caller
+     *     compares topic ids itself
      */
     DeletedTopics(Admin admin, Clock clock, boolean rejectsRecreated) {
         this.admin = admin;

@@ -19,14 +19,14 @@ import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
  * <p>Instantiated by the consumer of a {@link KafkaMembership}, and confined to that membership's thread.
  */
 public final class GroupAssignor implements ConsumerPartitionAssignor, Configurable {
-    /** The setting that holds the {@link Rebalances} of the consumer's member. */
+    /** The consumer setting through which this assignor receives its {@link Rebalances} callbacks. */
     static final String REBALANCES = "streamwright.member.rebalances";
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private Rebalances rebalances = new Unconfigured();
 
-    /** Called by the consumer. */
+    /** Creates the assignor; the Kafka consumer calls this by reflection. */
     public GroupAssignor() {}
 
     @Override
@@ -77,13 +77,21 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
         /** Returns the assignment protocol name, which all members of a group must share. */
         String protocol();
 
-        /** As {@link GroupParticipant#introduce}. */
+        /** Returns the metadata that this member sends to the group leader when it joins a rebalance. */
         byte[] introduce();
 
-        /** As {@link GroupParticipant#lead}. */
+        /**
+         * Computes each member's encoded assignment from the metadata of all {@code members}, both by member id. Called
+         * only on the group leader.
+         */
         Map<String, byte[]> lead(Map<String, byte[]> members);
 
-        /** Called when the rebalance has completed. */
+        /**
+         * Called when the rebalance has completed.
+         *
+         * @param place this member's id and the new generation
+         * @param part this member's encoded assignment from the group leader
+         */
         void assigned(ConsumerGroupMetadata place, byte[] part);
     }
 

@@ -22,10 +22,10 @@ import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 
 /**
- * Tracks this client's group memberships, at most one per group.
+ * Tracks this client's consumer group memberships, at most one per group.
  *
- * <p>A second member of an exclusive group is rejected before it can trigger a rebalance. If two join at once, both
- * pass this check and the assignor picks one.
+ * <p>In a group that allows only one member, a second is rejected before it can trigger a rebalance. If two join at
+ * once, both pass this check and the assignor picks one.
  *
  * <p>Thread-safe.
  */
@@ -44,16 +44,17 @@ final class GroupMemberships implements AutoCloseable {
     }
 
     /**
-     * Joins a group exclusively.
+     * Joins a consumer group as its only member.
      *
-     * @throws GroupMaxSizeReachedException if it has a member other than this one's previous incarnation
+     * @throws GroupMaxSizeReachedException if it already has a member, other than an earlier run with the same {@code
+     *     group.instance.id}
      */
     GroupMembership take(MemberOptions options) {
         return take(
                 options, new MemberRebalances("streamwright-one", new ActiveMemberElection(options.groupId())), true);
     }
 
-    /** Joins a group whose members share work. */
+    /** Joins a consumer group that may have several members, with {@code participant} as the rebalance callbacks. */
     GroupMembership share(MemberOptions options, GroupParticipant participant) {
         return take(options, new MemberRebalances("streamwright", participant), false);
     }
@@ -92,7 +93,10 @@ final class GroupMemberships implements AutoCloseable {
         }
     }
 
-    /** A configured {@code group.instance.id} takes precedence over the stored one. */
+    /**
+     * Returns the {@code group.instance.id} for static membership: the configured one, otherwise the one stored in the
+     * state directory; empty if there is neither.
+     */
     private Optional<String> instanceId(Membership entry) {
         Object configured = settings.member("", Optional.empty()).get(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG);
         return configured == null

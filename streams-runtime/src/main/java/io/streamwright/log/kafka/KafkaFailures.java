@@ -15,8 +15,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
 /**
- * Translates Kafka client exceptions to those of the log's contract: unwraps them, and makes failures abortable once
- * the producer has exhausted its retries.
+ * Translates Kafka client exceptions to those that {@code LogClient} specifies: unwraps them, and makes failures
+ * abortable once the producer has exhausted its retries.
  */
 final class KafkaFailures {
     private KafkaFailures() {}
@@ -44,7 +44,10 @@ final class KafkaFailures {
         return failure instanceof RuntimeException known ? known : new KafkaException(failure);
     }
 
-    /** When offsets are the first request under an expired transactional id, the producer keeps only the error's text. */
+    /**
+     * Returns whether a plain {@code KafkaException} stands for an {@code InvalidPidMappingException}. The producer
+     * keeps only that error's text when offsets are the first request under an expired transactional id.
+     */
     private static boolean isUntypedPidMapping(Throwable failure) {
         return failure.getClass() == KafkaException.class
                 && String.valueOf(failure.getMessage()).contains("not currently assigned to its transactional id");
@@ -57,8 +60,10 @@ final class KafkaFailures {
     }
 
     /**
-     * Translates a send failure. A retriable error becomes abortable: the producer has exhausted its retries, and
-     * resending would assign new sequence numbers and could duplicate records.
+     * Returns the exception to report for a failed send. A retriable error becomes abortable: the producer has
+     * exhausted its retries, and resending would assign new sequence numbers and could duplicate records.
+     *
+     * @param what names the records or offsets in the error message
      */
     static RuntimeException ofRecords(String what, Throwable thrown) {
         RuntimeException failure = of(thrown);
@@ -70,8 +75,9 @@ final class KafkaFailures {
     }
 
     /**
-     * Translates an abort failure. An abortable error here means that the producer is unusable: the transactional id
-     * must be reopened, which ends the transaction.
+     * Returns the exception to report for a failed {@code abortTransaction()}. An abortable error there means that the
+     * producer is unusable, so it is reported as fenced: a new producer must initialize the transactional id, which
+     * ends the transaction.
      */
     static RuntimeException ofAbort(String transactionalId, Throwable thrown) {
         RuntimeException failure = of(thrown);
@@ -84,7 +90,7 @@ final class KafkaFailures {
         return failure;
     }
 
-    /** Waits for one entry of an admin result, unwrapping any failure. */
+    /** Waits for the admin client's result for the key {@code about}, such as a topic name, and unwraps any failure. */
     static <K, T> T await(Map<K, KafkaFuture<T>> results, K about) {
         KafkaFuture<T> result = results.get(about);
         if (result == null) {

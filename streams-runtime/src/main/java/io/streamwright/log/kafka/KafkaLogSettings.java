@@ -29,13 +29,22 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
     private static final long DEFAULT_SESSION_TIMEOUT_MS = 45_000;
     private static final long DEFAULT_MAX_BLOCK_MS = 60_000;
 
-    /** Records are invisible until the commit, which sends all batches, so lingering adds no latency. */
+    /**
+     * The default {@code linger.ms} of producers. It adds no latency, because records are invisible until the commit,
+     * which sends all batches.
+     */
     private static final int LINGER_MS = 100;
 
-    /** A transactional request that meets the end of the previous transaction is retried after this time. */
+    /**
+     * The default {@code retry.backoff.ms} of producers: the delay before a request is retried because the previous
+     * transaction was still completing.
+     */
     private static final int RETRY_BACKOFF_MS = 20;
 
-    /** A consumer has one fetch in flight per broker, so a resumed or rewound partition waits this long for idle ones. */
+    /**
+     * The default {@code fetch.max.wait.ms} for input topics. It is short because a consumer has one fetch in flight
+     * per broker, so after a resume or seek a partition waits this long for the fetch of idle ones.
+     */
     private static final int INPUT_FETCH_WAIT_MS = 20;
 
     /** Lets the operating system size a socket buffer; the clients' fixed sizes are smaller than a batch. */
@@ -53,7 +62,11 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         return new KafkaClientSettings(address, config);
     }
 
-    /** Returns the settings of a manually assigned consumer: no group, no commits and no offset reset. */
+    /**
+     * Returns the settings of a manually assigned consumer: no group, no commits and no offset reset.
+     *
+     * @param number the suffix that makes its client id unique
+     */
     Map<String, Object> reader(ReaderOptions options, int number) {
         String special = switch (options.purpose()) {
             case INPUT -> MAIN_CONSUMER_PREFIX;

@@ -32,13 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A consumer group membership, held by a consumer that reads no records. A dedicated thread polls it and calls the
- * participant, independently of task processing.
+ * A consumer group membership, held by a consumer that reads no records. A dedicated thread polls it and runs the
+ * rebalance callbacks, independently of task processing.
  *
  * <p>After a session timeout the member rejoins under a new member id, and commits under the old id are rejected. Tasks
  * that were reassigned meanwhile are also fenced by their transactional ids.
  *
- * <p>Thread-safe: only the membership thread polls the consumer, and shared fields are volatile.
+ * <p>Thread-safe: only the dedicated thread polls the consumer, and shared fields are volatile.
  */
 final class KafkaMembership implements GroupMembership {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaMembership.class);
@@ -46,7 +46,10 @@ final class KafkaMembership implements GroupMembership {
     private static final Duration JOIN_LIMIT = Duration.ofSeconds(30);
     private static final Duration LEAVE_LIMIT = Duration.ofSeconds(5);
     private static final long RETRY_MS = 500;
-    /** How long to wait for the group leader to compute the assignment. */
+    /**
+     * How long to wait for a rebalance to complete after an offset commit was rejected, to learn whether this member is
+     * still in the group.
+     */
     private static final Duration REBALANCE_LIMIT = Duration.ofSeconds(5);
     /** Matches no topic, so that a member without topics can still subscribe and join. */
     private static final Pattern NO_TOPIC = Pattern.compile("(?!)");
@@ -166,7 +169,10 @@ final class KafkaMembership implements GroupMembership {
         leave(leaves);
     }
 
-    /** Polls once and returns whether to continue. */
+    /**
+     * Polls the group's consumer once, triggering any requested rebalance. Returns false after an authorization failure
+     * that is not to be retried.
+     */
     private boolean step() {
         try {
             if (rebalances.isRebalanceWanted()) {
@@ -224,8 +230,9 @@ final class KafkaMembership implements GroupMembership {
     }
 
     /**
-     * Translates a rejected offset commit. If the group merely rebalanced and kept this member, the transaction can be
-     * redone with the same producer.
+     * Returns the exception to report for an offset commit that failed with {@code refused}. If the group merely
+     * rebalanced and kept this member, it is a {@code RebalanceInProgressException}: the transaction can be redone with
+     * the same producer.
      *
      * @param sent the group metadata sent with the offsets
      */

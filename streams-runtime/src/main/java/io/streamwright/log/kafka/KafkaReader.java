@@ -46,13 +46,19 @@ final class KafkaReader implements LogReader {
     private final boolean intercepted;
     private final DeletedTopics deletedTopics;
     private final Runnable onClose;
-    /** Used to wait while no partition is assigned, when the consumer cannot be polled. */
+    /**
+     * Receives a permit on each {@code wakeup()}. A poll waits on it while no partition is assigned, when the consumer
+     * cannot be polled.
+     */
     private final Semaphore wakeups = new Semaphore(0);
 
     private final Owner owner = new Owner("reader of Kafka");
     private final Set<TopicPartition> assigned = new HashSet<>();
     private final Set<TopicPartition> paused = new HashSet<>();
-    /** Only partitions with a position are assigned to the consumer, which would try to reset the others. */
+    /**
+     * The next offset to read in each partition for which {@code seek} was called. Only these are assigned to the
+     * consumer, which would try to reset the offsets of the others.
+     */
     private final Map<TopicPartition, Long> positions = new HashMap<>();
 
     private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
@@ -288,7 +294,9 @@ final class KafkaReader implements LogReader {
         onClose.run();
     }
 
-    /** Closes the reader from another thread. If a poll is in progress, the owner closes it when woken. */
+    /**
+     * Closes the reader from another thread. If a poll is in progress, wakes the polling thread, which then closes it.
+     */
     void closeFromOutside() {
         closed = true;
         try {

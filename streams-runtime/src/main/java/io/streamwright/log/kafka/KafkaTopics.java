@@ -202,7 +202,11 @@ record KafkaTopics(
         awaitMetadata(() -> !names().contains(topic), "topic " + topic + " was deleted, but brokers still know it");
     }
 
-    /** Waits for a topic creation or deletion to propagate from the controller to the brokers. */
+    /**
+     * Waits for a topic creation or deletion to propagate from the controller to the brokers.
+     *
+     * @param otherwise the message of the exception on a timeout
+     */
     private void awaitMetadata(BooleanSupplier propagated, String otherwise) {
         if (!pollUntil(propagated, CREATION_LIMIT)) {
             throw new TimeoutException(otherwise + " after " + CREATION_LIMIT.toSeconds() + " s");
@@ -307,7 +311,10 @@ record KafkaTopics(
         return offsets;
     }
 
-    /** Fails fast, because the admin client would retry a missing partition until it times out. */
+    /**
+     * Throws if any of the partitions does not exist. The admin client would retry a request for a missing partition
+     * until it times out.
+     */
     private void requireExisting(Collection<TopicPartition> partitions) {
         Map<String, Integer> counts = new HashMap<>();
         for (TopicPartition partition : partitions) {

@@ -64,10 +64,12 @@ final class KafkaWriter implements TransactionalWriter {
     private final WriterCallOrder<OpenTransaction> order;
 
     /**
-     * Creates a writer.
+     * Creates a writer that runs its transactions on {@code producer}.
      *
-     * @param producer has initialized transactions; closed with the writer
-     * @param blockingCalls runs each call on a separate thread
+     * @param producer has completed {@code initTransactions()}; closed with the writer
+     * @param window limits the bytes of unacknowledged records
+     * @param blockingCalls runs each blocking producer call on a separate thread
+     * @param ends waits until brokers have written a transaction's end markers
      */
     KafkaWriter(
             Producer<byte[], byte[]> producer,
@@ -173,8 +175,8 @@ final class KafkaWriter implements TransactionalWriter {
     }
 
     /**
-     * Returns whether the topic may have been deleted or its size limit lowered. A producer reports a deleted topic as
-     * a timeout.
+     * Returns whether a send failure suggests that the topic was deleted or its size limit lowered. A producer reports
+     * a deleted topic as a timeout.
      */
     private static boolean mayComeFromTheTopic(Exception failure) {
         return failure instanceof RecordTooLargeException
@@ -201,7 +203,10 @@ final class KafkaWriter implements TransactionalWriter {
         }
     }
 
-    /** Throws any earlier failure. A size error is wrapped, or the caller would blame the current record. */
+    /**
+     * Throws the failure that the transaction has already had, if any. A {@code RecordTooLargeException} is wrapped, or
+     * the caller would attribute it to the current record.
+     */
     private static void requireWritable(OpenTransaction open) {
         RuntimeException failure = open.failure();
         if (failure != null) {

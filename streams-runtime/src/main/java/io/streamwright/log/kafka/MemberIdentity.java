@@ -32,7 +32,8 @@ final class MemberIdentity implements AutoCloseable {
     }
 
     /**
-     * Locks and reads the identity in a directory, creating it if necessary.
+     * Locks and reads the {@code group.instance.id} stored in the directory {@code home}, generating one if there is
+     * none.
      *
      * @return empty if another member holds the lock, in which case the caller joins as a dynamic member
      * @throws InvalidConfigurationException if the directory cannot be used
@@ -78,7 +79,9 @@ final class MemberIdentity implements AutoCloseable {
         return instanceId;
     }
 
-    /** Releases the identity for the next member that uses this directory. */
+    /**
+     * Releases the file lock, so that the next member with this directory can use the stored {@code group.instance.id}.
+     */
     @Override
     public void close() {
         try {

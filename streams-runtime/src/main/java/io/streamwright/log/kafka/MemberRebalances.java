@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks one member's rebalances: calls the participant, and holds the group metadata and pending rebalance requests.
+ * Tracks the rebalances of one consumer group member: runs its {@code GroupParticipant} callbacks, and holds the group
+ * metadata and pending rebalance requests.
  *
- * <p>Rebalances run on the membership thread; other threads use only volatile or atomic fields.
+ * <p>Rebalances run on the thread that polls the group's consumer; other threads use only volatile or atomic fields.
  */
 final class MemberRebalances implements GroupAssignor.Rebalances {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRebalances.class);
@@ -26,7 +27,10 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
     private final GroupParticipant participant;
     private final CompletableFuture<ConsumerGroupMetadata> joined = new CompletableFuture<>();
     private final AtomicInteger wanted = new AtomicInteger();
-    /** The value of {@code wanted} when metadata was last sent; that rebalance satisfies those requests. */
+    /**
+     * How many rebalance requests had been made when this member last joined a rebalance. Only later requests need
+     * another one.
+     */
     private volatile int covered;
 
     private volatile @Nullable ConsumerGroupMetadata place;
@@ -64,10 +68,10 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
     }
 
     /**
-     * Returns whether the group has rebalanced since {@code former} and kept this member. If so, commits with the old
-     * metadata are rejected, but the membership is intact.
+     * Returns whether the group has rebalanced since it issued the metadata {@code former}, and kept this member. If
+     * so, commits with the old metadata are rejected, but the membership is intact.
      *
-     * @param limit how long to wait, since the broker knows of a new generation before the members do
+     * @param limit how long to wait for the rebalance, since the broker knows of a new generation before the members do
      */
     boolean hasGoneOnFrom(ConsumerGroupMetadata former, Duration limit) {
         CompletableFuture<ConsumerGroupMetadata> coming = next; // read first, so that no rebalance is missed
@@ -130,7 +134,10 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
         }
     }
 
-    /** Rethrows the exception, if any, from the participant's assignment callback. */
+    /**
+     * Rethrows the exception, if any, that the callback for a new assignment threw. It is held back until after the
+     * poll, because the consumer would wrap it.
+     */
     void throwRefusal() {
         if (refusal != null) {
             throw refusal;

@@ -26,7 +26,10 @@ final class OpenTransaction {
     // Volatile: set by the committing thread, read by the owner.
     private volatile boolean outcomeUnknown;
     private @Nullable Long startNanos;
-    /** Completes when all blocking calls queued so far have finished. */
+    /**
+     * Completes when the blocking producer calls queued so far for this transaction, such as sending offsets or
+     * committing, have finished.
+     */
     private CompletableFuture<?> calls = CompletableFuture.completedFuture(null);
 
     boolean isBegun() {
@@ -54,8 +57,9 @@ final class OpenTransaction {
     }
 
     /**
-     * Records why the transaction cannot commit. The first reason is kept, unless it is the generic error caused by
-     * other invalid records. Failures caused by the transaction's own abort are ignored.
+     * Records why the transaction cannot commit. The first reason is kept, unless it is a plain {@code KafkaException},
+     * which valid records get when their batch has an invalid one. Failures caused by the transaction's own abort are
+     * ignored.
      */
     void fail(RuntimeException reason) {
         if (!(reason instanceof TransactionAbortedException)) {
@@ -99,12 +103,18 @@ final class OpenTransaction {
         return new CommitResult(nextOffsets);
     }
 
-    /** A partition that the transaction writes, and the one callback of all its records. */
+    /**
+     * The producer callback shared by all of a transaction's records for one partition. It holds the topic's record
+     * limits and tracks the last written offset.
+     */
     static final class Destination implements Callback {
         private final TopicLimits.Limit limit;
         private final Consumer<Exception> onFailure;
 
-        /** Written only by the producer's thread; negative before the first acknowledgement. */
+        /**
+         * The offset after the last acknowledged record in this partition; negative before the first acknowledgement.
+         * Written only by the producer's I/O thread.
+         */
         private final AtomicLong nextOffset = new AtomicLong(-1);
 
         private Destination(TopicLimits.Limit limit, Consumer<Exception> onFailure) {

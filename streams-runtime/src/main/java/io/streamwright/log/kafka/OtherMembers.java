@@ -33,10 +33,10 @@ final class OtherMembers {
     private volatile boolean isWaiting;
 
     /**
-     * Creates a tracker.
+     * Creates a tracker of the wait for incompatible members, such as Kafka Streams instances, to leave the group.
      *
      * @param names lists the group's members, for messages
-     * @param session this member's session timeout, which the others probably share
+     * @param session this member's {@code session.timeout.ms}, which the others probably share
      */
     OtherMembers(String groupId, Supplier<String> names, Duration session, Clock clock) {
         this.groupId = groupId;
@@ -74,7 +74,7 @@ final class OtherMembers {
         }
     }
 
-    /** Records that the join succeeded. */
+    /** Records that this member has joined the group, which ends any wait for incompatible members to leave. */
     void gone() {
         isWaiting = false;
     }

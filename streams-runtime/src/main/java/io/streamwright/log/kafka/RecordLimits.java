@@ -21,7 +21,8 @@ record RecordLimits(TopicLimits topics, int maxRequestBytes, boolean compresses)
     }
 
     /**
-     * Returns the limits of a partition's topic. Any failure but the one below also fails the transaction.
+     * Returns the size, key and timestamp limits of a partition's topic. A failed lookup also fails the transaction
+     * {@code open}, unless the partition does not exist.
      *
      * @throws UnknownTopicOrPartitionException if the partition does not exist
      */

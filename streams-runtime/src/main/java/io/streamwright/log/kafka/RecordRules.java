@@ -20,10 +20,13 @@ import org.jspecify.annotations.Nullable;
  * @param maxAfterMs how far it may lie ahead
  */
 record RecordRules(boolean compacted, long maxBeforeMs, long maxAfterMs) {
-    /** A timestamp this close to a limit is left to the broker, whose clock decides. */
+    /**
+     * The allowance for clock skew: a record whose timestamp exceeds a topic's limit by at most this much is still
+     * sent, and the broker decides.
+     */
     private static final long CLOCK_TOLERANCE_MS = 60_000;
 
-    /** Reads a topic's settings. A missing setting requires nothing. */
+    /** Derives the key and timestamp requirements from a topic's settings. A missing setting imposes no requirement. */
     static RecordRules of(Map<String, String> settings) {
         return new RecordRules(
                 settings.getOrDefault(CLEANUP_POLICY_CONFIG, "").contains(CLEANUP_POLICY_COMPACT),

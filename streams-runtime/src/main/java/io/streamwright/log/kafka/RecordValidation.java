@@ -24,14 +24,14 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps invalid records from a producer, where each would abort the transaction.
+ * Rejects invalid records before they reach the producer, where each would abort the transaction.
  *
  * <p>Most are recognized by their topic's {@link RecordRules}. The settings may be unreadable, though, and a broker may
- * validate more. After a broker has rejected a batch, records are therefore sent with a fingerprint. Those that fail next are
- * suspects only, because a producer fails innocent records with the same exception. When the transaction is repeated, a
- * suspect is sent alone. If the broker rejects it again, it is refused in the attempt after that.
+ * validate more. After a broker has rejected a batch, the hashes of records that fail are therefore remembered. They
+ * may still be valid, because a producer fails other records with the same exception. When the transaction is retried,
+ * each is sent in its own batch. If the broker rejects it again, the next attempt rejects it without sending it.
  *
- * <p>Owner: the writer. The producer's thread reports rejections, and touches only concurrent fields.
+ * <p>Confined to the writing thread. The producer's I/O thread reports rejections, and touches only concurrent fields.
  */
 final class RecordValidation {
     /**
@@ -102,9 +102,11 @@ final class RecordValidation {
     }
 
     /**
-     * Checks a record against the rules that its topic had when the transaction first wrote to it.
+     * Checks a record's key and timestamp against its topic's requirements.
      *
-     * @throws RecordRejectedException if it violates them, and the current rules too
+     * @param open the current transaction, which fails if the topic's settings cannot be reloaded
+     * @param rules the requirements when that transaction first wrote to the partition
+     * @throws RecordRejectedException if the record violates both those and the current ones
      */
     void checkRules(
             OpenTransaction open, TopicPartition partition, RecordRules rules, byte @Nullable [] key, long timestamp) {

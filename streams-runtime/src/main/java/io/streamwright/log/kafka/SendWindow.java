@@ -7,13 +7,14 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.BufferExhaustedException;
 
 /**
- * Holds the unacknowledged records of a producer to about its share of memory where {@code buffer.memory} cannot: that setting
- * also limits the size of a record, so it is never below {@code max.request.size}.
+ * Limits the bytes of a producer's unacknowledged records by blocking the sender. It is used where the limit is too
+ * small for {@code buffer.memory}: that setting also limits the size of a record, so it is never below {@code
+ * max.request.size}.
  *
- * <p>Owner: the writer.
+ * <p>Confined to the writing thread.
  */
 final class SendWindow {
-    /** For a producer that {@code buffer.memory} bounds. */
+    /** Disables the limit on unacknowledged bytes, for a producer whose {@code buffer.memory} already bounds them. */
     static final long UNLIMITED = Long.MAX_VALUE;
 
     private final long windowBytes;
@@ -32,7 +33,10 @@ final class SendWindow {
         bytesInThisHalf = 0;
     }
 
-    /** Counts a record. Whenever half a window is full, waits for the acknowledgement of the half before it. */
+    /**
+     * Counts a sent record towards the limit on unacknowledged bytes. Each time half that limit has been sent, blocks
+     * until the last record of the previous half is acknowledged.
+     */
     void sent(long bytes, Future<?> acknowledgement) {
         bytesInThisHalf += bytes;
         if (bytesInThisHalf < windowBytes / 2) {

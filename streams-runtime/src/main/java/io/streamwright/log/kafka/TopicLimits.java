@@ -51,7 +51,12 @@ final class TopicLimits {
         return limit;
     }
 
-    /** Looks up the topics of a writer, and returns how many partitions it may write; empty if that is not known. */
+    /**
+     * Returns how many partitions a task's producer may write to; empty if that is not known. Also caches the limits of
+     * their topics.
+     *
+     * @param load names the changelogs and other topics that the producer writes
+     */
     OptionalInt partitionsOf(WriterLoad load) {
         try {
             load.changelogs().forEach(topic -> of(new TopicPartition(topic, 0)));

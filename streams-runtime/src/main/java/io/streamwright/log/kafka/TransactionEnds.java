@@ -30,7 +30,10 @@ final class TransactionEnds {
     private final Admin admin;
     private final Clock clock;
 
-    /** By transactional id, a token for its latest commit that nobody has waited for. */
+    /**
+     * The transactional ids whose last commit may not be visible to readers yet. Each value is a unique token, so that
+     * a finished wait does not remove a later commit.
+     */
     private final Map<String, Object> deferred = new ConcurrentHashMap<>();
 
     TransactionEnds(Admin admin, Clock clock) {
@@ -38,22 +41,34 @@ final class TransactionEnds {
         this.clock = clock;
     }
 
-    /** Waits for the markers of the id's last transaction. */
+    /**
+     * Waits until brokers have written the end markers of the transactional id's last transaction. A failure or timeout
+     * is only logged.
+     */
     void awaitVisible(String transactionalId) {
         await(Set.of(transactionalId), LIMIT);
     }
 
-    /** Leaves the wait for the id's last transaction to {@link #awaitDeferred()}. */
+    /**
+     * Records that the transactional id's last commit may not be visible to readers yet, so that {@link
+     * #awaitDeferred()} waits for its end markers. Does not block.
+     */
     void defer(String transactionalId) {
         deferred.put(transactionalId, new Object());
     }
 
-    /** Waits for the markers of all transactions that were deferred before this call. */
+    /**
+     * Waits until brokers have written the end markers of all commits registered with {@code defer} before this call,
+     * which makes them visible to readers.
+     */
     void awaitDeferred() {
         awaitDeferredFor(LIMIT);
     }
 
-    /** As {@link #awaitDeferred()}, but only briefly, so that a client can close while brokers are down. */
+    /**
+     * Waits for the commits registered with {@code defer} to become visible to readers, but only briefly, so that a
+     * client can close while brokers are down.
+     */
     void close() {
         awaitDeferredFor(LIMIT_AT_CLOSE);
     }

@@ -44,7 +44,10 @@ final class VersionedCalls {
         return HAS_NEXT_OFFSETS ? polled.nextOffsets() : advancedPositions(consumer, before);
     }
 
-    /** Asks the consumer for its advanced positions. One that is being validated is left for the next call. */
+    /**
+     * Returns the consumer's positions that have advanced past those in {@code before}, without blocking. A position
+     * that the consumer is still validating is omitted until a later call.
+     */
     static Map<TopicPartition, OffsetAndMetadata> advancedPositions(
             Consumer<?, ?> consumer, Map<TopicPartition, Long> before) {
         Map<TopicPartition, OffsetAndMetadata> advanced = new HashMap<>();

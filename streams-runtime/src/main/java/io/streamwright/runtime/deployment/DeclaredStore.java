@@ -24,14 +24,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A store of the topology that is about to run.
+ * A store of the topology that is about to run, described for comparison with the stores of earlier runs.
  *
- * @param topic as in {@link StoreRecord}, like {@code inputs} and {@code sources}
+ * @param topic the changelog or source topic from which the store is restored; empty if logging is disabled
+ * @param inputs the partition count of each topic that the store's tasks read
+ * @param sources the source topics whose records reach the store's tasks, directly or through repartition topics
  */
 record DeclaredStore(
         StoreSpec<?> spec, StoreContent content, String topic, Map<String, Integer> inputs, Set<String> sources) {
 
-    /** Returns the stores of tasks whose content outlasts a restart, by name. Global stores depend only on their topics. */
+    /**
+     * Returns, by name, the topology's stores whose content survives a restart, on disk or in a changelog. Global
+     * stores are omitted, because they depend only on their topics.
+     */
     static SortedMap<String, DeclaredStore> allOf(Blueprint topology, TaskLayout layout, String applicationId) {
         SortedMap<String, DeclaredStore> stores = new TreeMap<>();
         for (SubTopology part : topology.subTopologies()) {

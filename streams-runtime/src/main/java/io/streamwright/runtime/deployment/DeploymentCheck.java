@@ -68,9 +68,10 @@ public final class DeploymentCheck {
     }
 
     /**
-     * Finds the stores and internal topics that are kept, new or orphaned. May be repeated after a retriable error.
+     * Compares the topology with the application's earlier runs, and reports which stores and internal topics are kept,
+     * new or no longer used. May be repeated after a retriable error.
      *
-     * @throws IncompatibleDeploymentException if a store cannot continue from its state
+     * @throws IncompatibleDeploymentException if a store is incompatible with its existing state
      */
     public synchronized DeploymentReport verify() {
         Comparison comparison = compatibleComparison();

@@ -32,7 +32,10 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The compacted topic that holds an application's {@link StoreRecord}s, keyed by store name. Thread-safe. */
+/**
+ * The compacted topic in which an application describes its stores, so that later starts can detect incompatible
+ * topology changes. It holds one {@link StoreRecord} per store name. Thread-safe.
+ */
 public final class DeploymentTopic {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentTopic.class);
 
@@ -52,7 +55,10 @@ public final class DeploymentTopic {
         return applicationId + Subscription.DEPLOYMENT_TOPIC_SUFFIX;
     }
 
-    /** Returns the changelogs that an application has recorded as its own; none if it has no record. */
+    /**
+     * Returns the changelog topics of the stores that an application has described in its deployment topic, excluding
+     * source topics reused as changelogs; empty if it has described none.
+     */
     public static Set<String> recordedChangelogs(LogClient log, String applicationId) {
         return new DeploymentTopic(log, applicationId, Clock.system())
                 .read().values().stream()
@@ -65,7 +71,7 @@ public final class DeploymentTopic {
         return partition.topic();
     }
 
-    /** Returns the committed records; none if the topic does not exist. */
+    /** Returns the latest committed description of each store, by store name; empty if the topic does not exist. */
     Map<String, StoreRecord> read() {
         Map<String, StoreRecord> stores = new TreeMap<>();
         if (!exists()) {
@@ -121,7 +127,9 @@ public final class DeploymentTopic {
     }
 
     /**
-     * Writes the differences in one transaction. All instances share its id, so a writer aborts what a crashed one left open.
+     * Writes the store descriptions that differ between {@code before} and {@code after} in one transaction, with
+     * tombstones for removed stores. All instances use the same transactional id, so this aborts a transaction that a
+     * crashed instance left open.
      *
      * @throws TimeoutException if the write may succeed when repeated, for example after another instance fenced it
      */

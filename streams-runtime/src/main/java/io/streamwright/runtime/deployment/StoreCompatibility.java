@@ -14,7 +14,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a store can continue from the state that exists for its name. Thread-safe. */
+/**
+ * Decides whether a store can safely reuse the state that earlier runs of the application left under its name.
+ * Thread-safe.
+ */
 final class StoreCompatibility {
     private static final Pattern GENERATED_NAME = Pattern.compile("[A-Z]-\\d{10}");
 
@@ -31,9 +34,11 @@ final class StoreCompatibility {
     }
 
     /**
-     * Returns why the store would give wrong results, with a remedy; empty if it is compatible.
+     * Returns why the store would give wrong results with its existing state, with a remedy; empty if it is compatible.
      *
-     * @param before null if the store is new, or was written by a version that kept no record
+     * @param before the store's description from an earlier run; null if the store is new, or was written by a version
+     *     that saved no descriptions
+     * @param now its description in the topology that is starting
      */
     Optional<String> conflict(DeclaredStore store, @Nullable StoreRecord before, StoreRecord now) {
         if (before == null) {

@@ -10,14 +10,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The deployment record of one store.
+ * The description of a store that is saved in the application's deployment topic, so that later starts can detect
+ * incompatible changes.
  *
  * <p>Stored as UTF-8 lines of {@code name=value}. Unknown names are ignored, so later versions can add some.
  *
  * @param shape the kind of store, with its window definition
  * @param topic the changelog or source topic from which it is restored; empty if logging is disabled
  * @param topicId the id of that topic; empty if it does not exist
- * @param writtenTo the id of the deployment topic; it differs in a copy on another cluster, where {@code topicId} means nothing
+ * @param writtenTo the id of the deployment topic that this description was written to; a mismatch reveals a copy on
+ *     another cluster, where {@code topicId} does not apply
  * @param inputs the partition count of each topic that the store's tasks read
  * @param sources the source topics whose records reach the store's tasks, directly or through repartition topics
  * @param isOrphaned whether the application has since run without the store

@@ -73,7 +73,10 @@ public final class AbandonedState implements AutoCloseable {
         }
     }
 
-    /** Deletes expired state. A failure only costs disk space, so it is logged and retried later. */
+    /**
+     * Deletes the directories of tasks that have been unassigned for the cleanup delay. A failure only costs disk
+     * space, so it is logged and retried later.
+     */
     void look() {
         try {
             for (TaskId task : directory.tasks()) {

@@ -32,12 +32,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe: immutable. A task's lock file keeps its directory from being deleted.
  *
- * @param path may not be there yet
+ * @param path the application's directory under {@code state.dir}, which need not exist yet
  */
 public record StateDirectory(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
 
-    /** Ends the names of directories that are being deleted. */
+    /** The suffix appended to a directory's name before it is deleted. */
     private static final String DELETED_SUFFIX = ".deleted";
 
     private static final String GLOBAL = "global";
@@ -47,7 +47,10 @@ public record StateDirectory(Path path) {
     private static final List<String> OFFSET_FILES = List.of("committed-offsets", "committed-offsets.tmp");
     private static final Pattern TASK_ID = Pattern.compile("(0|[1-9]\\d{0,8})_(0|[1-9]\\d{0,8})");
 
-    /** A name with a higher number, such as 2025_11, is taken for a task's only if a task has locked the directory. */
+    /**
+     * The highest sub-topology number for which the name alone identifies a task directory. A directory with a higher
+     * number, such as 2025_11, may be the user's, and counts as a task's only if it contains a task's lock file.
+     */
     private static final int MAX_PLAUSIBLE_SUBTOPOLOGY = 999;
 
     /**
@@ -121,8 +124,9 @@ public record StateDirectory(Path path) {
     }
 
     /**
-     * Deletes the state of an in-memory log, and the parents that this leaves empty below the user's directory in {@code
-     * java.io.tmpdir}. The class's monitor keeps those from vanishing under another application that is starting.
+     * Deletes the temporary local state of an application that ran on an in-memory log. Parent directories that become
+     * empty are deleted too, up to but excluding the per-user directory in {@code java.io.tmpdir}. A class-level lock
+     * keeps them from being deleted while another application creates its directory.
      */
     public void deleteTemporary() {
         delete();

@@ -48,10 +48,11 @@ public final class LayoutTracker {
     private volatile Snapshot snapshot;
 
     /**
-     * Resolves the layout from the topics that exist now.
+     * Creates a tracker and computes the application's tasks and internal topics from the input topics that exist now.
      *
-     * @param resolver throws a {@link StreamsException} if the topics do not fit the topology
-     * @param onChange takes the tasks of each layout, including the first
+     * @param resolver computes them from topic metadata; throws a {@link StreamsException} if the topics do not fit the
+     *     topology
+     * @param onChange receives all tasks, initially and after each change
      */
     public LayoutTracker(
             Subscription subscription,
@@ -84,26 +85,34 @@ public final class LayoutTracker {
         return Objects.requireNonNull(tasks().get(id), () -> "the topology has no task " + id);
     }
 
-    /** Returns the topics that the layout reads through patterns. */
+    /** Returns the topics that the current tasks read because they match a source pattern. */
     public Set<String> matched() {
         return snapshot.metadata().names();
     }
 
-    /** Returns whether a rebalance would change the layout, or find that the application has to stop. */
+    /**
+     * Returns whether input topics or partitions have changed so that a rebalance would change the tasks, or would stop
+     * the application.
+     */
     public boolean isOutdated() {
         return propose().map(proposed -> !proposed.layout().equals(current())).orElse(true);
     }
 
-    /** Updates the layout before this instance assigns tasks as the leader. */
+    /**
+     * Recomputes the tasks and internal topics from current topic metadata. Called before this instance assigns tasks
+     * as the group leader.
+     */
     public void refresh() {
         propose().ifPresent(this::adopt);
     }
 
     /**
-     * Updates the layout for an assignment.
+     * Recomputes the tasks and internal topics on receiving an assignment, using the pattern-matched topics that the
+     * group leader chose.
      *
-     * @return false if the assignment has topics or tasks that this instance cannot see; brokers learn of changes one by one
-     * @throws StreamsException if partitions have changed in a way that the application cannot follow
+     * @return false if the assignment has topics or tasks that are not in this instance's metadata yet; brokers learn
+     *     of changes one by one
+     * @throws StreamsException if partitions have changed in a way that the application cannot adapt to
      */
     public boolean follow(MemberAssignment assignment) {
         Metadata metadata = lookUp(() -> assignment.matching().isEmpty() ? matched() : assignment.matching());
@@ -198,7 +207,12 @@ public final class LayoutTracker {
         }
     }
 
-    /** The log's metadata at one moment; {@code names} has only the topics that patterns may match. */
+    /**
+     * A snapshot of the input topics' metadata.
+     *
+     * @param names only the topics that source patterns may match
+     * @param partitions the partition count of each input topic
+     */
     private record Metadata(Set<String> names, Map<String, Integer> partitions) implements TopicCatalog {
         Metadata matching(Set<String> topics) {
             return new Metadata(Set.copyOf(topics), partitions);

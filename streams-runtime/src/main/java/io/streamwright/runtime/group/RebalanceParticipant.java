@@ -42,7 +42,10 @@ public final class RebalanceParticipant implements GroupParticipant {
     private final Clock clock;
     private final CountDownLatch shutdownSent = new CountDownLatch(1);
     private String stop = "";
-    /** The generation of the last accepted assignment. A rejected instance must not appear to be running. */
+    /**
+     * The group generation of the last accepted assignment, or {@code NONE}. It is not set when the leader rejects this
+     * instance, which must not appear to be running in the next rebalance.
+     */
     private int generation = NONE;
 
     private @Nullable TaskHolder holder;
@@ -222,7 +225,12 @@ public final class RebalanceParticipant implements GroupParticipant {
      * thread-safe.
      */
     public interface Member {
-        /** Returns the sum of the changelog positions of each task with local state, except for those in use. */
+        /**
+         * Returns, for each task with local state, the sum of the changelog offsets that its stores have reached. The
+         * task assignor computes lags from it.
+         *
+         * @param inUse the active tasks whose stores are open or about to open, which are omitted
+         */
         Map<TaskId, Long> positions(Set<TaskId> inUse);
 
         /**

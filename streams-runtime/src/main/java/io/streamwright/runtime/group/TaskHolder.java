@@ -6,7 +6,10 @@ import java.util.Set;
 /** Opens and closes this instance's tasks as rebalances assign and revoke them. Must be thread-safe. */
 public interface TaskHolder {
 
-    /** Returns the tasks that no other instance may have yet. */
+    /**
+     * Returns the active tasks that this instance still owns, including revoked ones that have not finished closing.
+     * They must not be assigned to another instance yet.
+     */
     Set<TaskId> held();
 
     /** Returns the tasks whose stores are open or about to open, including lost tasks that are still closing. */

@@ -29,9 +29,9 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory history) {
 
     /**
-     * Checks the inputs of all tasks. The internal topics must exist.
+     * Checks that no input partition of the tasks has lost its committed offset. The internal topics must exist.
      *
-     * @throws io.streamwright.errors.StreamsException if offsets were lost
+     * @throws io.streamwright.errors.StreamsException if offsets have expired or were deleted
      */
     public void verify(Collection<TaskInfo> tasks, Collection<TopicSpec> internalTopics) {
         if (!log.topics().expiresOffsets() || tasks.isEmpty()) {

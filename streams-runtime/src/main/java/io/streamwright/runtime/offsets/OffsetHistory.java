@@ -50,7 +50,10 @@ public final class OffsetHistory {
     private long savedAtMs;
     private long retryAtMs = Long.MIN_VALUE;
 
-    /** Reads the file, if there is one. On a log whose offsets never expire, nothing is read or written. */
+    /**
+     * Loads the previously seen committed offsets from the history file in {@code directory}, if it exists. On a log
+     * whose offsets never expire, no file is read or written.
+     */
     public OffsetHistory(LogTopics topics, String groupId, Path directory, Clock clock) {
         this.topics = topics;
         this.groupId = groupId;
@@ -79,9 +82,10 @@ public final class OffsetHistory {
     }
 
     /**
-     * Notes committed offsets. A new partition is saved at once, and a later offset once a minute.
+     * Adds committed offsets to the history. The file is rewritten immediately for a partition's first offset, and
+     * otherwise at most once a minute.
      *
-     * @param isFinal whether to save at once in any case, as when a task closes
+     * @param isFinal whether to write any change immediately, as when a task closes
      */
     public void note(Supplier<Map<TopicPartition, Long>> committed, boolean isFinal) {
         if (topics.expiresOffsets()) {
@@ -134,15 +138,18 @@ public final class OffsetHistory {
                 .toString();
     }
 
-    /** Returns whether an offset was seen for a partition of this name. */
+    /**
+     * Returns whether the history has a committed offset for the partition, even if its topic has since been recreated.
+     */
     synchronized boolean contains(TopicPartition partition) {
         return seen.containsKey(partition);
     }
 
     /**
-     * Checks partitions that have no committed offset. Those that are empty or belong to a recreated topic pass.
+     * Checks that {@code partitions}, which have no committed offset now, never had one according to the local history.
+     * Empty partitions and those of a recreated topic are exempt.
      *
-     * @throws StreamsException if one of them had an offset
+     * @throws StreamsException if one of them had an offset, which must have expired or been deleted
      */
     public synchronized void requireNeverCommitted(Collection<TopicPartition> partitions) {
         List<TopicPartition> known =

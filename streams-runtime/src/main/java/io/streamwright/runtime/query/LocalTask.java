@@ -20,7 +20,7 @@ record LocalTask(
         endOffsets = Map.copyOf(endOffsets);
     }
 
-    /** Always empty, because workers do not report it. */
+    /** Always returns empty, because worker threads do not report when a task started idling. */
     @Override
     public Optional<Long> timeCurrentIdlingStarted() {
         return Optional.empty();

@@ -30,7 +30,9 @@ public final class LocalTasks {
         assignment = current;
     }
 
-    /** Registers an opened task, replacing any earlier view of it. */
+    /**
+     * Makes the stores of a newly opened task available to queries, replacing any earlier registration of that task.
+     */
     public void opened(TaskView view) {
         views.put(view.task(), view);
     }
@@ -84,7 +86,7 @@ public final class LocalTasks {
         return Optional.ofNullable(assignment);
     }
 
-    /** Returns a task's view; empty if the task is not open. */
+    /** Returns the queryable view of a task's committed state; empty if the task is not open. */
     Optional<TaskView> view(TaskId task) {
         return Optional.ofNullable(views.get(task)).filter(view -> !view.isClosed());
     }

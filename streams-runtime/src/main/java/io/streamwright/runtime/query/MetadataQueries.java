@@ -52,7 +52,10 @@ public final class MetadataQueries {
         this.host = host;
     }
 
-    /** Implements {@code StreamsApp.metadataForAllStreamsClients}. */
+    /**
+     * Returns the host, stores and partitions of each instance, for {@code StreamsApp.metadataForAllStreamsClients}.
+     * Empty before the first assignment.
+     */
     public Collection<StreamsMetadata> allInstances() {
         requireRunning();
         return tasks.assignment().map(this::instances).orElse(List.of());
@@ -74,7 +77,10 @@ public final class MetadataQueries {
         return Objects.requireNonNull(HostInfo.buildFromEndpoint(address), "an instance without an address");
     }
 
-    /** Implements {@code StreamsApp.streamsMetadataForStore}. */
+    /**
+     * Returns the instances that host an active or standby partition of a store, or all instances for a global store.
+     * Implements {@code StreamsApp.streamsMetadataForStore}.
+     */
     public Collection<StreamsMetadata> instancesWith(String store) {
         return allInstances().stream()
                 .filter(instance -> stores.isGlobal(store)
@@ -105,7 +111,10 @@ public final class MetadataQueries {
                 .toList();
     }
 
-    /** Implements {@code StreamsApp.queryMetadataForKey}. */
+    /**
+     * Returns the partition and the hosts of a store's key, assuming default partitioning by key hash. Implements
+     * {@code StreamsApp.queryMetadataForKey}.
+     */
     public <K> KeyQueryMetadata ofKey(String store, K key, Headers headers, Serializer<K> keySerializer) {
         Objects.requireNonNull(keySerializer, "keySerializer cannot be null");
         return ofKey(store, key, input -> {
@@ -116,7 +125,10 @@ public final class MetadataQueries {
         });
     }
 
-    /** Implements {@code StreamsApp.queryMetadataForKey}. */
+    /**
+     * Returns the partition that {@code partitioner} chooses for a store's key, and the hosts of that partition.
+     * Implements {@code StreamsApp.queryMetadataForKey}.
+     */
     public <K> KeyQueryMetadata ofKey(
             String store, K key, Headers headers, StreamPartitioner<? super K, ?> partitioner) {
         Objects.requireNonNull(partitioner, "partitioner cannot be null");
@@ -179,7 +191,10 @@ public final class MetadataQueries {
         return hosts;
     }
 
-    /** Returns the topic that decides how many partitions a store has. */
+    /**
+     * Returns the input topic of a store's tasks that has the most partitions, and so determines the store's partition
+     * count.
+     */
     private Input largestInput(String store) {
         Map<String, Integer> counts = new TreeMap<>();
         for (TaskSpec task : stores.tasksOf(store)) {
@@ -191,7 +206,10 @@ public final class MetadataQueries {
                 .orElseThrow(() -> new IllegalStateException("no task reads anything for store " + store));
     }
 
-    /** Implements {@code StreamsApp.allLocalStorePartitionLags}. */
+    /**
+     * Returns the changelog lag of the local active and standby stores, by store name and partition. Implements {@code
+     * StreamsApp.allLocalStorePartitionLags}.
+     */
     public Map<String, Map<Integer, LagInfo>> lags(LogTopics topics) {
         Map<String, Map<Integer, LagInfo>> lags = new TreeMap<>();
         List<TaskSpec> all = Stream.concat(
@@ -225,7 +243,13 @@ public final class MetadataQueries {
                         topic.resolve(applicationId), task.id().partition()));
     }
 
-    /** A running store has no lag, a restoring store reports its position, and an unopened store is at offset 0. */
+    /**
+     * Returns the changelog lag of one store partition. A running store has no lag, a restoring store reports its
+     * progress, and an unopened store is at offset 0.
+     *
+     * @param view the state of the store's task; empty if the task is not open
+     * @param end the changelog's last stable offset
+     */
     private static LagInfo lag(Optional<TaskView> view, String store, long end) {
         if (view.isEmpty()) {
             return new LagInfo(0, end);
@@ -234,7 +258,7 @@ public final class MetadataQueries {
         return missing == null ? new LagInfo(end, end) : new LagInfo(missing.position(), missing.endOffset());
     }
 
-    /** Implements {@code StreamsApp.metadataForLocalThreads}. */
+    /** Returns the state, tasks and offsets of each worker thread, for {@code StreamsApp.metadataForLocalThreads}. */
     public Set<ThreadMetadata> workers(List<WorkerTasks> workers, LogTopics topics) {
         Set<TopicPartition> inputs = workers.stream()
                 .flatMap(worker -> worker.tasks().stream())

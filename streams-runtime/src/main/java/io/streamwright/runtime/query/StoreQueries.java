@@ -50,7 +50,10 @@ public final class StoreQueries {
         this.owner = owner;
     }
 
-    /** Implements {@code StreamsApp.store}. */
+    /**
+     * Returns a read-only view of the requested local partitions of a store, in which each read sees the latest commit.
+     * Implements {@code StreamsApp.store}.
+     */
     public <T> T store(StoreQueryParameters<T> wanted) {
         requireRunning(wanted.storeName());
         StateStore example = example(wanted.storeName());
@@ -67,7 +70,7 @@ public final class StoreQueries {
     }
 
     /**
-     * Implements {@code StreamsApp.query}.
+     * Runs an IQv2 query against the requested local partitions of a store. Implements {@code StreamsApp.query}.
      *
      * @throws StreamsRebalancingException if all partitions are requested before they are known
      */
@@ -231,8 +234,9 @@ public final class StoreQueries {
     }
 
     /**
-     * Returns a task's view.
+     * Returns the queryable view of an open task's committed state.
      *
+     * @param store the name of the queried store, for error messages
      * @throws StreamsRebalancingException if the task is not open
      */
     TaskView open(TaskSpec task, String store) {

@@ -36,9 +36,9 @@ public final class FollowerRetries {
     private boolean justFailed;
 
     /**
-     * Starts without a backoff.
+     * Creates the retry state for a thread that updates standby or global stores. The first attempt is not delayed.
      *
-     * @param subject names the topics in messages
+     * @param subject describes the topics being read, for log and error messages
      */
     public FollowerRetries(Supplier<String> subject, ErrorRules errors, Supervisor supervisor) {
         this.subject = subject;
@@ -73,7 +73,10 @@ public final class FollowerRetries {
         }
     }
 
-    /** Starts a backoff, or stops all further steps. */
+    /**
+     * Handles a failed store update: schedules a retry after a backoff, or stops all further attempts if the error is
+     * not to be retried.
+     */
     public void failed(Throwable error, long nowMs) {
         justFailed = true;
         if (isStopped()) {
@@ -119,7 +122,7 @@ public final class FollowerRetries {
         return notBeforeMs == STOPPED;
     }
 
-    /** Lets a stopped loop continue, not before the given time. */
+    /** Allows store updates again from the monotonic time {@code atMs}, if a failure has stopped them. */
     public void resume(long atMs) {
         if (isStopped()) {
             notBeforeMs = atMs;
@@ -131,7 +134,10 @@ public final class FollowerRetries {
         return isStopped() ? Long.MIN_VALUE : notBeforeMs;
     }
 
-    /** Ends the current or next wait. */
+    /**
+     * Wakes the thread that is waiting in {@code attempt} for a backoff to end. If it is not waiting, its next wait
+     * returns immediately.
+     */
     public void wakeup() {
         wakeups.release();
     }

@@ -9,10 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a worker, the standby loop or the global loop on the calling thread. Whatever the work throws is reported, and the
- * end of the loop always is, so the application never waits for a dead thread.
+ * The main loop of a worker, standby or global thread. It reports every {@code Throwable} to the {@code Supervisor},
+ * and always reports the end of the loop, so the application never waits for a dead thread.
  *
- * <p>Owner: the loop's thread. Any thread may call {@link #isCurrent}.
+ * <p>Confined to the thread that runs it, but any thread may call {@link #isCurrent}.
  */
 public final class RunLoop {
     private static final Logger LOG = LoggerFactory.getLogger(RunLoop.class);
@@ -27,7 +27,10 @@ public final class RunLoop {
         this.supervisor = supervisor;
     }
 
-    /** Starts, repeats a step until the work is done or the step throws, and then closes. */
+    /**
+     * Runs {@code start}, then repeats {@code step} until {@code isDone} is true or an exception is thrown, and finally
+     * runs {@code close}. Failures are reported to the application rather than thrown.
+     */
     public void run(Runnable start, BooleanSupplier isDone, Runnable step, Runnable close) {
         thread = Thread.currentThread();
         RuntimeException failure = null;
@@ -47,7 +50,11 @@ public final class RunLoop {
         }
     }
 
-    /** Clears the calling thread's interrupt, which would fail every later call of the log. */
+    /**
+     * Clears the calling thread's interrupt flag, which would make every later call to Kafka or the embedded log fail.
+     *
+     * @param loop the name to use in the warning that is logged if the flag was set
+     */
     public static void clearInterrupt(String loop) {
         if (Thread.interrupted()) {
             LOG.warn("{} was interrupted, which is ignored; close the application to stop it", loop);

@@ -12,10 +12,10 @@ public interface Supervisor {
     /** Calls the uncaught exception handler. Returns true to retry; otherwise the application is shutting down. */
     boolean shouldRetry(RuntimeException failure);
 
-    /** Shuts the application down without calling the handler. */
+    /** Shuts the application down without calling the uncaught exception handler. */
     void shutDown(RuntimeException failure);
 
-    /** Calls the handler, and shuts the application down regardless of its response. */
+    /** Calls the uncaught exception handler, and shuts the application down regardless of its response. */
     default void fatal(RuntimeException failure) {
         if (shouldRetry(failure)) {
             shutDown(failure);
@@ -35,7 +35,10 @@ public interface Supervisor {
     /** Registers a thread during startup. The application waits for it to be {@link #ready}, and later to end. */
     default void addInitialThread(String name) {}
 
-    /** Registers a later thread, or returns false if the application is shutting down. */
+    /**
+     * Registers a thread that is added after startup, so that a shutdown waits for it to end. Returns false if the
+     * application is already shutting down.
+     */
     default boolean tryAddThread(String name) {
         return true;
     }
@@ -43,7 +46,12 @@ public interface Supervisor {
     /** Unregisters a thread that has released its resources. The last one completes the shutdown. */
     default void threadEnded(String name, @Nullable RuntimeException failure) {}
 
-    /** Keeps the application rebalancing until {@link #ready} is called with each of the names. */
+    /**
+     * Moves the application to {@code REBALANCING}, and keeps it there until {@link #ready} is called with each of
+     * {@code names}.
+     *
+     * @param names labels of the work to wait for, such as the ids of tasks that are opening
+     */
     default void rebalanceUntilReady(Set<String> names) {}
 
     /**

@@ -25,7 +25,10 @@ public final class LocalState {
     private final Supplier<Set<TaskId>> logged;
     private final ToLongFunction<TaskId> onDisk;
     private final Map<TaskId, Long> followed = new ConcurrentHashMap<>();
-    /** Cached position sums of state on disk, valid until the task is opened. */
+    /**
+     * Caches the sum of the changelog offsets of each closed task with state on disk. An entry is valid until its task
+     * is opened.
+     */
     private final Map<TaskId, Long> stored = new ConcurrentHashMap<>();
 
     /**

@@ -32,7 +32,7 @@ final class StandbyLoop {
     /** The interval between attempts to open a task whose state directory is still locked. */
     private static final long OPEN_RETRY_MS = 100;
 
-    /** Each rebalance posts a few messages. */
+    /** The capacity of the standby thread's message queue. Each rebalance posts only a few messages. */
     private static final int MAILBOX_CAPACITY = 10_000;
 
     private final StandbySupport support;

@@ -51,7 +51,10 @@ public final class TopicSetup implements TopicCatalog {
         return count == null ? OptionalInt.empty() : OptionalInt.of(count);
     }
 
-    /** Creates the missing internal topics. The list must also include those that exist. */
+    /**
+     * Creates those of {@code internalTopics} that do not exist. The list must hold all internal topics, because their
+     * expected partition counts are kept for partitioning output.
+     */
     public void createMissing(List<TopicSpec> internalTopics) {
 
         for (TopicSpec topic : internalTopics) {
@@ -81,7 +84,10 @@ public final class TopicSetup implements TopicCatalog {
         return update(topic, count)::get;
     }
 
-    /** Updates the views that {@link #outputPartitions} has returned. */
+    /**
+     * Looks up the partition counts of the output topics again, updating the suppliers that {@link #outputPartitions}
+     * has returned.
+     */
     public void refreshOutputs() {
         if (!outputPartitions.isEmpty()) {
             topics.partitionCounts(Set.copyOf(outputPartitions.keySet())).forEach(this::update);

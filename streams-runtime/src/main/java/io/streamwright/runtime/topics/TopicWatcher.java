@@ -21,7 +21,10 @@ import org.slf4j.LoggerFactory;
 public final class TopicWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TopicWatcher.class);
 
-    /** The shortest interval, which suits a log whose metadata is in this process. */
+    /**
+     * The shortest interval between checks for new topics and partitions. Used for the embedded log, whose metadata is
+     * in this process.
+     */
     public static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
     /**
@@ -34,10 +37,11 @@ public final class TopicWatcher implements AutoCloseable {
     private final LoopThread thread;
 
     /**
-     * Starts the thread.
+     * Starts a thread that runs {@code check} once per {@code interval}.
      *
-     * @param check is repeated at the next interval if it fails with an error of the log
-     * @param onFailure takes any other failure, which ends the thread
+     * @param check looks for topic changes; if it throws a Kafka {@code ApiException}, it runs again at the next
+     *     interval
+     * @param onFailure receives any other failure, which ends the thread
      */
     public TopicWatcher(String threadName, Duration interval, Runnable check, Consumer<RuntimeException> onFailure) {
         thread = LoopThread.start(threadName, () -> run(interval, check, onFailure));

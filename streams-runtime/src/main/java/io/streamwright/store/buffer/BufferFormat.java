@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * extra header, which Kafka Streams ignores. That header is omitted if the update's own timestamp gives stream time.
  */
 public final class BufferFormat {
-    /** The store key of stream time, which sorts before all updates. */
+    /**
+     * The reserved key under which a suppression buffer stores its stream time. It sorts before the keys of all
+     * buffered updates.
+     */
     public static final Bytes CLOCK = Bytes.wrap(new byte[] {0});
 
     /** Stream time before the first update. */
@@ -54,16 +57,17 @@ public final class BufferFormat {
         return ByteBuffer.allocate(Long.BYTES).putLong(streamTimeMs).array();
     }
 
-    /** Returns stream time; {@link #NO_TIME_MS} if there is none. */
+    /** Deserializes stream time; returns {@link #NO_TIME_MS} if {@code stored} is null. */
     public static long time(byte @Nullable [] stored) {
         return stored == null ? NO_TIME_MS : ByteBuffer.wrap(stored).getLong();
     }
 
     /**
-     * Returns the headers of a changelog record.
+     * Returns the headers of a suppression buffer's changelog record: the format version, except on a tombstone, and
+     * the stream time if a restore needs it.
      *
-     * @param update null for a tombstone
-     * @param isLast whether it is the last record of its transaction
+     * @param update the serialized buffered update; null for a tombstone
+     * @param isLast whether it is the last record of its transaction, the only one that may carry the stream time
      * @param streamTimeMs stream time at the end of the transaction
      */
     public static Header[] headers(byte @Nullable [] update, boolean isLast, long streamTimeMs) {

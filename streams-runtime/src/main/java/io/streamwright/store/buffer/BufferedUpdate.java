@@ -32,7 +32,7 @@ public record BufferedUpdate(
     private static final int NULL = -1;
     private static final int SAME_AS_PRIOR = -2;
 
-    /** Byte offset of the cause's timestamp. */
+    /** The byte offset, in a serialized update, of the timestamp of the record that caused it. */
     private static final int TIMESTAMP_AT = 0;
 
     /**
@@ -110,7 +110,7 @@ public record BufferedUpdate(
         return ByteBuffer.wrap(stored).getLong(TIMESTAMP_AT);
     }
 
-    /** Returns the stored bytes. */
+    /** Serializes this update for the store and its changelog. */
     public byte[] toBytes() {
         int oldSize = Integer.BYTES + (isOldPrior() ? 0 : lengthOf(old));
         ByteBuffer bytes = ByteBuffer.allocate(cause.size() + sizeOf(prior) + oldSize + sizeOf(now) + Long.BYTES);

@@ -10,11 +10,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A snapshot of the topic ids and offsets of some changelogs.
+ * A snapshot of the topic ids and offset ranges of some changelogs, against which local stores are validated and
+ * restored.
  *
- * @param timeMs the wall-clock time before the first request
- * @param tombstoneHorizons empty if the log does not report them
- * @param committed the application's offsets in the changelogs that are source topics; 0 where it has none
+ * @param timeMs the wall-clock time just before the lookup
+ * @param tombstoneHorizons for each partition, the offset below which compaction may have removed tombstones; empty if
+ *     the log does not report them
+ * @param committed the application's committed offsets in the changelogs that are source topics; 0 where it has none
  */
 record ChangelogBounds(
         long timeMs,
@@ -26,7 +28,10 @@ record ChangelogBounds(
 
     /**
      * Requests the topic ids and offsets of the stores' changelogs, which may block. Any thread may call it, since it
-     * uses only the immutable parts of the replicas.
+     * reads only immutable properties of the stores.
+     *
+     * @param replicas the stores whose changelogs to look up
+     * @param timeMs the current wall-clock time
      */
     static ChangelogBounds lookUp(LogTopics topics, String groupId, List<Replica> replicas, long timeMs) {
         List<TopicPartition> partitions = replicas.stream()
@@ -65,7 +70,10 @@ record ChangelogBounds(
         return Math.min(offset(startOffsets, partition), endOffset(partition));
     }
 
-    /** Returns the offset at which a store is complete. */
+    /**
+     * Returns the offset up to which a store must be restored: the partition's high watermark, capped at the committed
+     * offset if the changelog is a source topic.
+     */
     long endOffset(TopicPartition partition) {
         return Math.min(highWatermark(partition), committed.getOrDefault(partition, Long.MAX_VALUE));
     }

@@ -34,12 +34,12 @@ public final class ChangelogCursor {
         return partition;
     }
 
-    /** Returns the next offset that is not in the store. */
+    /** Returns the next changelog offset to apply to the store. */
     public long position() {
         return replica.position(partition);
     }
 
-    /** Returns the latest known offset at which the store is complete. */
+    /** Returns the changelog offset that the store must reach to be caught up, as last known. */
     public long endOffset() {
         return endOffset;
     }

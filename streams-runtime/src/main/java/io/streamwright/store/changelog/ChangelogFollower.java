@@ -24,14 +24,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads changelogs into stores: for a task that restores, for standby tasks and for global stores.
  *
- * <p>A store is caught up when its position has reached the high watermark that the partition's leader reported. Neither
- * the last stable offset nor a lag of zero is enough: an open transaction hides the committed records behind it, and a
- * broker that serves follower fetches may not know them yet.
+ * <p>A store is caught up when its position has reached the high watermark that the partition's leader reported.
+ * Neither the last stable offset nor a lag of zero is enough: committed records after the start of an open transaction
+ * cannot be read yet, and a broker that serves follower fetches may not have them yet.
  *
- * <p>A store's position moves atomically with its records, so any failure has the same recovery: the next step verifies
- * the stores against the log ({@link ReplicaVerifier}) and seeks to their positions. The caller decides when that is.
+ * <p>A store's position is written atomically with its records, so any failure has the same recovery: the next call of
+ * {@code step} validates the stores against their changelogs ({@link ReplicaVerifier}) and seeks to their positions.
+ * The caller decides when to make that call.
  *
- * <p>Owner: the thread that owns the stores. Any thread may call {@link #wakeup}.
+ * <p>Confined to the thread that owns the stores, but any thread may call {@link #wakeup}.
  */
 public final class ChangelogFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangelogFollower.class);
@@ -50,13 +51,17 @@ public final class ChangelogFollower implements AutoCloseable {
     private final PeriodicLookup<ChangelogBounds> newBounds;
     private final PeriodicLookup<Map<TopicPartition, Long>> newCommittedOffsets;
     private final BlockedChangelogs blocked = new BlockedChangelogs();
-    /** Whether the stores are verified and the reader is at their positions. */
+    /**
+     * Whether the stores have been validated against their changelogs, and the consumer is at the next offset that each
+     * needs.
+     */
     private boolean positioned;
 
     /**
-     * Creates a follower without stores.
+     * Opens a changelog consumer, which reads nothing until stores are added.
      *
-     * @param groupId whose committed offsets limit the stores that are restored from source topics
+     * @param groupId the application's consumer group; a store whose changelog is a source topic is restored only up to
+     *     this group's committed offset
      */
     public ChangelogFollower(LogClient log, String groupId, Role role, Listener listener, Clock clock) {
         this.log = log;
@@ -248,7 +253,7 @@ public final class ChangelogFollower implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
 
-    /** Returns whether every store has all records that were committed when it was first verified. */
+    /** Returns whether every store has reached the end offsets that its changelog had when reading began. */
     public boolean isCaughtUp() {
         return positioned && verifiers.values().stream().allMatch(ReplicaVerifier::isCaughtUp);
     }
@@ -273,20 +278,30 @@ public final class ChangelogFollower implements AutoCloseable {
 
     /** The kind of stores that a follower updates. */
     public enum Role {
-        /** An active task that has fenced the previous owner. Reading stops at the end offsets. */
+        /**
+         * Restores the stores of an active task, which has fenced the producer of its previous owner. Reading stops at
+         * the changelogs' end offsets.
+         */
         RESTORE,
-        /** Standby tasks. Reading continues. */
+        /** Updates the stores of standby tasks, and keeps reading as the changelogs grow. */
         STANDBY,
-        /** Global stores. Reading continues, with the settings of global consumers. */
+        /** Updates global stores with the global consumer's settings, and keeps reading as their topics grow. */
         GLOBAL
     }
 
-    /** Receives a follower's progress, on its thread. */
+    /** Receives the progress of reading changelogs into stores, on the reading thread. */
     public interface Listener {
-        /** Reading starts at the cursor's position: for the first time, or after a failure or a rebuild. */
+        /**
+         * Called when reading of a changelog partition starts at the cursor's offset: for the first time, or again
+         * after a failure or a rebuild of the store.
+         */
         void positioned(ChangelogCursor cursor);
 
-        /** The cursor has advanced over some records; none if it only passed transaction markers. */
+        /**
+         * Called after a batch of changelog records has been applied to the cursor's store.
+         *
+         * @param records the number of records applied; 0 if the batch had only transaction markers
+         */
         void applied(ChangelogCursor cursor, int records);
     }
 }

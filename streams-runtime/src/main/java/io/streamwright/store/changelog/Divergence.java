@@ -8,13 +8,13 @@ package io.streamwright.store.changelog;
  */
 public record Divergence(Kind kind, String reason) {
 
-    /** What happened on the log. */
+    /** The reasons why a local store can no longer resume from its changelog offset. */
     public enum Kind {
         /** The topic id has changed: the topic was recreated, or is on another cluster. */
         REPLACED,
         /** The partition has lost records that the store has. */
         TRUNCATED,
-        /** The committed offset of a source topic was set back. */
+        /** The changelog is a source topic whose committed offset was reset to before the store's offset. */
         REWOUND,
         /** Retention or compaction may have removed records that the store misses. */
         OUTDATED

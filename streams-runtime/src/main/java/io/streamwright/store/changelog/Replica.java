@@ -12,13 +12,19 @@ public interface Replica {
     /** Returns the store's name. */
     String name();
 
-    /** Returns one partition for a task's store, and all partitions for a global store. */
+    /**
+     * Returns the partitions from which the store is restored: one changelog partition for a task's store, and all
+     * partitions of the topic for a global store.
+     */
     List<TopicPartition> partitions();
 
-    /** Returns whether the topic is also a task's input, whose records from the committed offset on are not processed yet. */
+    /**
+     * Returns whether restoring must stop at the group's committed offset, because the store's changelog is also the
+     * task's input topic and later records are not processed yet.
+     */
     boolean endsAtCommittedOffset();
 
-    /** Returns the next offset that is not in the store; 0 for an empty store. */
+    /** Returns the next offset of {@code partition} to apply to the store; 0 for an empty store. */
     long position(TopicPartition partition);
 
     /** Returns whether the store has entries and its topic is an internal changelog, which an application reset empties. */
@@ -26,13 +32,22 @@ public interface Replica {
         return false;
     }
 
-    /** Returns the checkpoint against which the positions are validated, if there is one. */
+    /**
+     * Returns the changelog topic id, time and end offset at which the store was last known to be up to date, if saved.
+     * They decide whether it can resume restoring or must be rebuilt.
+     */
     Optional<Checkpoint> checkpoint();
 
-    /** Replaces the checkpoint, which must not become durable before the records that were applied so far. */
+    /**
+     * Saves the changelog topic id, time and end offset at which the store was up to date. They must not become durable
+     * before the records that were applied so far.
+     */
     void checkpoint(Checkpoint checkpoint);
 
-    /** Writes records and the position after them atomically. It may stop early; the rest is then offered again. */
+    /**
+     * Applies changelog records to the store and advances its changelog offset atomically. It may apply only the first
+     * part of the batch; the rest is then passed again.
+     */
     void apply(FetchedRecords fetched);
 
     /**

@@ -15,20 +15,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a store can continue from its position, and has it rebuilt if not.
+ * Decides whether a local store can resume from its changelog offset, and empties it for a full restore if not.
  *
- * <p>Compaction removes a tombstone no earlier than {@code delete.retention.ms} after it was committed. A store has
- * therefore missed none if it gets from one {@link Checkpoint} to the next within that time, or if nothing was written
- * in between.
+ * <p>One risk is a tombstone that was compacted away before the store read it. Compaction removes a tombstone no
+ * earlier than {@code delete.retention.ms} after it was committed. A store has therefore missed none if it catches up
+ * within that time of when it was last up to date, which its {@link Checkpoint} records, or if nothing was written in
+ * between.
  *
- * <p>A log that reports its tombstone horizons needs no such estimate: a store must not be behind them.
+ * <p>A log that reports the offset below which it has removed tombstones needs no such estimate: the store must not be
+ * behind that offset.
  *
- * <p>Owner: the follower.
+ * <p>Confined to the thread that reads the changelog.
  */
 final class ReplicaVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaVerifier.class);
 
-    /** A store that is being followed gets a checkpoint only now and then, which a tiny retention must not turn into rebuilds. */
+    /**
+     * The minimum time without catching up after which a continuously updated store is suspected of having missed
+     * tombstones. Catching up is recorded only periodically, so a tiny {@code delete.retention.ms} would otherwise
+     * cause needless rebuilds.
+     */
     private static final long MIN_STALL_MS = 300_000;
 
     private final Replica replica;
@@ -36,11 +42,17 @@ final class ReplicaVerifier {
     private final LogTopics topics;
     private final Clock clock;
     private Phase phase = Phase.RESUMING;
-    /** The bounds that the store has to reach for its next checkpoint; null if it has reached them. */
+    /**
+     * The changelog end offsets that the store must reach before it is next recorded as up to date; null once it has
+     * reached them.
+     */
     private @Nullable ChangelogBounds goal;
 
     private @Nullable Divergence truncation;
-    /** The horizons at the last verification, which a store that is being rebuilt may be behind. */
+    /**
+     * For each partition, the offset below which tombstones had been removed at the last verification. A store that is
+     * being rebuilt from scratch may safely be behind these offsets.
+     */
     private Map<TopicPartition, Long> verifiedHorizons = Map.of();
 
     ReplicaVerifier(Replica replica, LogTopics topics, Clock clock) {
@@ -50,7 +62,12 @@ final class ReplicaVerifier {
         this.clock = clock;
     }
 
-    /** Compares the store with bounds that were looked up after its last write, and leaves it at a position to read from. */
+    /**
+     * Validates the store against its changelog and empties it if it cannot resume, so that reading can start at the
+     * store's offset afterwards.
+     *
+     * @param bounds the changelog's topic id and offsets, which must have been looked up after the store's last write
+     */
     void verify(ChangelogBounds bounds) {
         if (!isEmpty()) {
             Optional<Divergence> divergence = replaced(bounds)
@@ -153,15 +170,18 @@ final class ReplicaVerifier {
         return replica.partitions().stream().mapToLong(bounds::endOffset).sum();
     }
 
-    /** Notes that a leader without all of the store's records took over, even if it has grown past the position since. */
+    /**
+     * Records that a leader change truncated the changelog partition below the store's offset. The next verification
+     * then detects the mismatch, even if the partition has since grown past that offset.
+     */
     void truncated(TopicPartition partition) {
         truncation = new Divergence(
                 Kind.TRUNCATED, partition + " was truncated below its offset " + replica.position(partition));
     }
 
     /**
-     * Sets the end offsets at which the next checkpoint is saved, unless earlier ones are still to be reached. Returns
-     * false if the topic id has changed, so that the store must be verified again.
+     * Sets the changelog end offsets at which the store is next recorded as up to date, unless it has yet to reach
+     * earlier ones. Returns false if the topic id has changed, so that the store must be verified again.
      */
     boolean aimAt(ChangelogBounds bounds) {
         if (goal == null) {
@@ -171,8 +191,8 @@ final class ReplicaVerifier {
     }
 
     /**
-     * Saves a checkpoint if the store has reached the end offsets set for it. Returns false if that took so long that
-     * the store may have missed tombstones and must be verified again.
+     * Records the store as up to date if it has reached its target end offsets in the changelog. Returns false if that
+     * took so long that the store may have missed tombstones and must be verified again.
      */
     boolean checkpointAtGoal() {
         ChangelogBounds bounds = goal;
@@ -206,9 +226,12 @@ final class ReplicaVerifier {
     }
 
     private enum Phase {
-        /** Continues from a position that was found in the store. */
+        /** The store is catching up from the changelog offset saved in its existing local state. */
         RESUMING,
-        /** Started empty, so that another rebuild would be no faster. */
+        /**
+         * The store is being restored from scratch. A slow restore does not trigger another rebuild, which would be no
+         * faster.
+         */
         REBUILDING,
         /** Has reached the changelog's end offsets at least once. */
         FOLLOWING

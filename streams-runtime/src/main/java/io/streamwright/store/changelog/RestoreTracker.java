@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Turns a follower's progress into restore events and into the lag that queries see.
+ * Translates the progress of changelog reading into restore listener events and into the restore lag that queries
+ * report.
  *
- * <p>Owner: the follower's thread. Its state changes before each event, because the user's listener may throw.
+ * <p>Confined to the thread that reads the changelogs. Its state changes before each event, because the user's listener
+ * may throw.
  */
 public final class RestoreTracker implements ChangelogFollower.Listener {
     private final RestoreProgress progress;

@@ -3,13 +3,15 @@ package io.streamwright.store.committed;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The evidence that decides whether a store may continue from its changelog position. It is written atomically with the
- * store's entries.
+ * Records when a local store was last known to be up to date, and with which changelog topic. A restore uses it to
+ * decide whether the store can resume from its saved changelog offset or must be rebuilt. It is written atomically with
+ * the store's entries.
  *
- * @param topicId the topic that the position belongs to; {@link Uuid#ZERO_UUID} if unknown
- * @param timeMs a wall-clock time at which the store missed no deletion of a key that it holds
- * @param endOffset the end of the changelog at that time, summed over the store's partitions
- * @param partitionTime the partition time at the store's position, if it is restored through a timestamp extractor
+ * @param topicId the id of the changelog topic that the saved offset refers to; {@link Uuid#ZERO_UUID} if unknown
+ * @param timeMs a wall-clock time at which the store had applied every tombstone for the keys that it holds
+ * @param endOffset the changelog's end offset at that time, summed over the store's partitions
+ * @param partitionTime the partition time at the store's offset, if restoring the store runs a timestamp extractor;
+ *     otherwise {@code NO_PARTITION_TIME}
  */
 public record Checkpoint(Uuid topicId, long timeMs, long endOffset, long partitionTime) {
     public static final long NO_PARTITION_TIME = -1;
@@ -23,7 +25,10 @@ public record Checkpoint(Uuid topicId, long timeMs, long endOffset, long partiti
         return new Checkpoint(topicId, timeMs, endOffset, time);
     }
 
-    /** Returns whether the position is known to belong to another topic. */
+    /**
+     * Returns whether the saved changelog topic id is known and differs from {@code id}, as after the topic was
+     * recreated.
+     */
     public boolean isOfAnotherTopicThan(Uuid id) {
         return !topicId.equals(Uuid.ZERO_UUID) && !topicId.equals(id);
     }

@@ -13,7 +13,10 @@ public interface CommittedSnapshot extends AutoCloseable {
     /** Returns the value of a key; null if there is none. */
     byte @Nullable [] get(Bytes key);
 
-    /** Returns an iterator over a range, see {@link CommittedStore#iterate}. */
+    /**
+     * Returns an iterator over the snapshot's entries in a range, in ascending key order if {@code forward} is true and
+     * descending otherwise.
+     */
     BytesIterator iterate(KeyRange range, boolean forward);
 
     long approximateEntries();

@@ -14,15 +14,20 @@ public interface CommittedStorage extends AutoCloseable {
     /** Returns the entries of a store. */
     CommittedStore store(String name);
 
-    /** Returns the position that the store was last written with; empty if it was never written. */
+    /**
+     * Returns the next changelog offset to apply to a store, as saved by its last write; empty if it was never written.
+     */
     OptionalLong position(String name);
 
-    /** Returns the checkpoint that a store had when the storage was opened; empty if nothing of it was found. */
+    /**
+     * Returns the saved record of when a store was last up to date with its changelog, as found when this storage was
+     * opened; empty if there was none.
+     */
     default Optional<Checkpoint> initialCheckpoint(String name) {
         return Optional.empty();
     }
 
-    /** Writes the entries and positions of all updates atomically. */
+    /** Writes the entries and changelog offsets of all updates atomically. */
     void write(List<StoreUpdate> updates);
 
     /** Starts making the writes so far survive a crash, if the storage can; does not wait for it. */

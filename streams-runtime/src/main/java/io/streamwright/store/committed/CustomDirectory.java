@@ -33,7 +33,11 @@ public record CustomDirectory(Path root) {
         }
     }
 
-    /** Creates a bytes store and initializes it in this directory. */
+    /**
+     * Creates a user-supplied bytes store and initializes it in this directory.
+     *
+     * @param empty whether to delete the store's existing files first
+     */
     public <S extends StateStore> S open(StoreSupplier<S> supplier, StateStoreContext task, boolean empty) {
         var context = new SuppliedStoreContext(task, prepare(empty));
         S store = supplier.get();

@@ -12,10 +12,15 @@ package io.streamwright.store.committed;
  * @param maxDeferralMs time since the previous flush until which a due flush may be deferred
  */
 public record FlushLimits(long writeBufferBytes, long flushAfterBytes, long flushAfterRecords, long maxDeferralMs) {
-    /** A restart replays ten seconds of work or 20,000 records per task, whichever is more, but at most a million records. */
+    /**
+     * The default limits, with which a restart after a crash replays ten seconds of changelog or 20,000 records per
+     * task, whichever is more, but at most a million records.
+     */
     public static final FlushLimits DEFAULT = new FlushLimits(16L << 20, 8L << 20, 20_000, 10_000);
 
-    /** At this multiple of the limits a flush is no longer deferred. */
+    /**
+     * The multiple of {@code flushAfterBytes} or {@code flushAfterRecords} at which a flush can no longer be deferred.
+     */
     private static final int MAX_DEFERRED_FACTOR = 50;
 
     public FlushLimits {
@@ -25,7 +30,12 @@ public record FlushLimits(long writeBufferBytes, long flushAfterBytes, long flus
         }
     }
 
-    /** Returns whether this much unflushed state has to be flushed now. */
+    /**
+     * Returns whether a flush is required after {@code bytes} and {@code records} have been committed since the last
+     * one.
+     *
+     * @param mayDefer whether a due flush may still be postponed, which raises the limits by a fixed factor
+     */
     public boolean isReached(long bytes, long records, boolean mayDefer) {
         int factor = mayDefer ? MAX_DEFERRED_FACTOR : 1;
         return bytes / factor >= flushAfterBytes || records / factor >= flushAfterRecords;

@@ -57,7 +57,10 @@ public final class KeyBytes {
         return end - start - other.length;
     }
 
-    /** Returns the first eight bytes of {@code [start, end)}, padded with zeros, as a signed number in the same order. */
+    /**
+     * Packs the first eight bytes of {@code [start, end)}, padded with zeros, into a long for fast key comparison.
+     * Comparing two results as signed numbers gives the unsigned order of those bytes.
+     */
     public static long head(byte[] bytes, int start, int end) {
         if (end - start >= Long.BYTES) {
             return (long) LONGS.get(bytes, start) ^ Long.MIN_VALUE;
@@ -69,7 +72,7 @@ public final class KeyBytes {
         return head ^ Long.MIN_VALUE;
     }
 
-    /** Returns a big-endian number followed by a key. */
+    /** Returns a new array with {@code prefix} as eight big-endian bytes, followed by {@code key}. */
     public static byte[] withPrefix(long prefix, byte[] key) {
         byte[] bytes = new byte[Long.BYTES + key.length];
         LONGS.set(bytes, 0, prefix);

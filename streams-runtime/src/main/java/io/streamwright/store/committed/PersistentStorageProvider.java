@@ -15,9 +15,9 @@ import java.util.ServiceLoader;
 public interface PersistentStorageProvider {
 
     /**
-     * Opens a task directory, creating it if necessary and keeping existing state.
+     * Opens a task's state directory, creating it if necessary and keeping existing state.
      *
-     * @param stores may differ from the stores that the directory was last opened with
+     * @param stores the persistent stores to open, which may differ from those that the directory was last opened with
      * @param configs the application's configuration
      * @throws io.streamwright.errors.LockException if the directory is in use; nothing was changed
      * @throws StoreInvariantException if it holds state that the task cannot have committed; nothing was changed

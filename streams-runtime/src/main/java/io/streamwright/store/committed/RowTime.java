@@ -20,7 +20,7 @@ public final class RowTime {
         return name.endsWith(INDEX_SUFFIX);
     }
 
-    /** Returns the entry of a row. */
+    /** Returns the key under which the timestamp index lists a store entry: {@code timeMs} followed by {@code key}. */
     public static Bytes of(long timeMs, Bytes key) {
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES + key.get().length)
                 .putLong(ordered(timeMs))
@@ -33,12 +33,12 @@ public final class RowTime {
         return timeMs ^ Long.MIN_VALUE;
     }
 
-    /** Returns the time of an entry's row in ms since the epoch. */
+    /** Extracts the timestamp, in ms since the epoch, from an entry of the timestamp index. */
     public static long timeOf(Bytes entry) {
         return ordered(ByteBuffer.wrap(entry.get()).getLong());
     }
 
-    /** Returns the key of an entry's row. */
+    /** Extracts the store key from an entry of the timestamp index. */
     public static Bytes keyOf(Bytes entry) {
         return Bytes.wrap(Arrays.copyOfRange(entry.get(), Long.BYTES, entry.get().length));
     }

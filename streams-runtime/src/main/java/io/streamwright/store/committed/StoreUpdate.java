@@ -5,12 +5,12 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that advance one store to its next committed position.
+ * A batch of committed changes to write to one store, with the changelog offset that they bring it to.
  *
  * @param position the first changelog offset not in the store after this update; {@link #NO_POSITION} for a store
  *     without a changelog
- * @param dropped a range to delete before applying the changes
- * @param checkpoint replaces the stored checkpoint; null keeps it
+ * @param dropped a key range to delete before applying the changes
+ * @param checkpoint the new record of when the store was last up to date with its changelog; null keeps the saved one
  */
 public record StoreUpdate(
         String store,
@@ -22,12 +22,21 @@ public record StoreUpdate(
     /** The position of a store without a changelog. */
     public static final long NO_POSITION = -1;
 
-    /** An update that keeps the checkpoint. */
+    /**
+     * Creates an update that leaves the store's checkpoint, the record of when it was last up to date with its
+     * changelog, unchanged.
+     *
+     * @param position the next changelog offset after this update
+     * @param dropped a key range to delete before applying the changes
+     */
     public StoreUpdate(String store, long position, Optional<KeyRange> dropped, Changes changes) {
         this(store, position, dropped, changes, null);
     }
 
-    /** An update that drops no range. */
+    /**
+     * Creates an update that only applies {@code changes} and sets the store's next changelog offset to {@code
+     * position}, without deleting a key range.
+     */
     public StoreUpdate(String store, long position, Changes changes) {
         this(store, position, Optional.empty(), changes);
     }

@@ -4,7 +4,10 @@ import io.streamwright.processor.StateStore;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts a user-supplied bytes store to the engine's keys. {@link SuppliedStorage} serializes all calls. */
+/**
+ * Presents a user-supplied bytes store of any kind as a sorted map with the key format of the built-in stores. {@link
+ * SuppliedStorage} makes all calls under one lock.
+ */
 public interface SuppliedEntries {
 
     /** Returns the initialized store. */
@@ -17,7 +20,10 @@ public interface SuppliedEntries {
 
     void write(StoreUpdate update);
 
-    /** Only key-value stores are asked for their size. */
+    /**
+     * Returns the approximate number of entries. The default is 0, because only key-value stores are asked for their
+     * size.
+     */
     default long approximateEntries() {
         return 0;
     }

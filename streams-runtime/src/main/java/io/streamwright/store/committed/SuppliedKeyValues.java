@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** Adapts a user-supplied key-value store. */
 public record SuppliedKeyValues(KeyValueStore<Bytes, byte[]> store) implements SuppliedEntries {
 
-    /** See {@link Opener#open}. */
+    /**
+     * Creates and initializes a user-supplied key-value store. If {@code empty} is true, deletes the entries that an
+     * earlier instance persisted.
+     */
     public static SuppliedKeyValues open(KeyValueBytesStoreSupplier supplier, StateStoreContext task, boolean empty) {
         KeyValueStore<Bytes, byte[]> store = supplier.get();
         store.init(new SuppliedStoreContext(task, task.stateDir()), store);
@@ -53,7 +56,10 @@ public record SuppliedKeyValues(KeyValueStore<Bytes, byte[]> store) implements S
         return store.approximateNumEntries();
     }
 
-    /** Skips the upper bound, which the supplied store includes. */
+    /**
+     * Restricts an iterator of the user's store to a half-open key range, by skipping the upper bound that {@code
+     * KeyValueStore.range} includes.
+     */
     private static final class InRange implements BytesIterator {
         private final KeyValueIterator<Bytes, byte[]> rest;
         private final KeyRange range;

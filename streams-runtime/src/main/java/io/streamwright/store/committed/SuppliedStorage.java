@@ -27,7 +27,10 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
     private SuppliedEntries entries;
     private OptionalLong position;
 
-    /** Opens the supplied store, empty if it has a changelog. */
+    /**
+     * Opens the user-supplied store. If it has a changelog, its existing entries are discarded, so that it is fully
+     * restored.
+     */
     public SuppliedStorage(SuppliedEntries.Opener opener, Optional<TopicPartition> changelog) {
         this.opener = opener;
         this.changelog = changelog;
@@ -105,7 +108,10 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
         entries.store().close();
     }
 
-    /** Reads the latest commit on each call. */
+    /**
+     * A substitute for a snapshot, which a user-supplied store cannot provide: each call reads the latest committed
+     * entries.
+     */
     private final class Latest implements CommittedSnapshot {
 
         @Override
@@ -131,7 +137,10 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
         public void close() {}
     }
 
-    /** Holds the monitor during the calls that can reach the supplied store. */
+    /**
+     * An iterator that holds the storage's lock whenever it may call the user-supplied store, which need not be
+     * thread-safe.
+     */
     private final class Guarded implements BytesIterator {
         private final BytesIterator rest;
 

@@ -17,7 +17,7 @@ public enum ValueLayout {
     PLAIN(false, false),
     TIMESTAMPED(false, true),
     HEADERS_AND_TIMESTAMP(true, true),
-    /** For sessions, whose time is in the key. */
+    /** Headers followed by the value, without a timestamp. Used by session stores, whose times are in the key. */
     HEADERS(true, false);
 
     private static final Header[] NO_HEADERS = {};
@@ -30,7 +30,7 @@ public enum ValueLayout {
         this.timestampBytes = hasTimestamp ? Long.BYTES : 0;
     }
 
-    /** Returns the layout of a store. */
+    /** Returns the format in which a store encodes its values: with or without timestamps and headers. */
     public static ValueLayout of(StoreSpec<?> spec) {
         return switch (spec.format()) {
             case PLAIN -> PLAIN;
@@ -57,7 +57,9 @@ public enum ValueLayout {
         return hasHeaders ? HeaderBytes.before(headers, stored) : stored;
     }
 
-    /** Returns the serialized value in a new array. */
+    /**
+     * Returns a copy of the serialized value in {@code stored}, without the headers and timestamp that may precede it.
+     */
     public byte[] value(byte[] stored) {
         return Arrays.copyOfRange(stored, headersEnd(stored) + timestampBytes, stored.length);
     }

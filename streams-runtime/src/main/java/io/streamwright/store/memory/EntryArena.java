@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Space is never reused; the live entries are copied to a new arena instead. Not thread-safe.
  */
 final class EntryArena implements KeyOrder.Keys {
-    /** The address of no entry. Chunk numbers start at 1. */
+    /**
+     * The address that means "no entry". No entry has it, because an address includes a chunk number, and those start
+     * at 1.
+     */
     static final int NONE = 0;
 
     /** State of an entry that is on disk, or in the batch that is being written. */
@@ -188,7 +191,7 @@ final class EntryArena implements KeyOrder.Keys {
         return HEADER_BYTES + keyLength(address) + Math.max(0, valueLength(address));
     }
 
-    /** Returns the size of all chunks. */
+    /** Returns the total size of the allocated byte arrays, including unused space and replaced entries. */
     long bytes() {
         return bytes;
     }

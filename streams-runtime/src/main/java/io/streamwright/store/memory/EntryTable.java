@@ -8,10 +8,12 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table of packed entries that tracks which of them are dirty.
+ * A hash table of a store's cached entries, packed into byte arrays, that tracks which entries are dirty (not yet
+ * written to disk).
  *
  * <p>Entries are never removed one by one: a deletion is a tombstone, and {@link #copy} builds a table without the
- * unwanted entries. The key order is built for the first scan, so stores that are read by key alone do not pay for it.
+ * unwanted entries. A sorted index is built for the first range scan, so stores that are read by key alone do not pay
+ * for it.
  *
  * <p>Not thread-safe, but any number of threads may call {@link #find} while none writes.
  */
@@ -20,21 +22,30 @@ final class EntryTable {
 
     private final EntryArena arena = new EntryArena();
 
-    /** Open addressing with linear probing. A slot holds the key's hash above the entry's address; 0 is free. */
+    /**
+     * The hash table's slots, using open addressing with linear probing. A slot holds a key's hash in its upper 32 bits
+     * and the entry's address in the lower 32; 0 marks a free slot.
+     */
     private long[] slots = new long[MIN_SLOTS];
 
     private int entries;
     private int tombstones;
-    /** Size of the entries that were not replaced. */
+    /** The total size of the current entries, excluding those superseded by a later write of the same key. */
     private long liveBytes;
-    /** Without tombstones, so that a store used as a queue does not scan its deletions. */
+    /**
+     * The index of the entries in key order; null until a scan needs it. It omits tombstones, so that a store used as a
+     * queue does not scan its deletions.
+     */
     private @Nullable KeyOrder order;
     /** Addresses of the dirty entries, and of entries that were dirty when they were replaced. */
     private int[] dirty = new int[MIN_SLOTS];
 
     private int dirtyCount;
     private long dirtyBytes;
-    /** Keeps the compiler from removing the reads of {@link #touch}. */
+    /**
+     * Receives a sum of the values that {@link #touch} reads to warm the CPU cache, so that the compiler cannot remove
+     * those reads.
+     */
     @SuppressWarnings("UnusedVariable")
     private int touched;
 
@@ -207,12 +218,15 @@ final class EntryTable {
         return order;
     }
 
-    /** Frees the key order until the next scan. */
+    /** Discards the sorted key index to free its memory. The next scan rebuilds it. */
     void forgetOrder() {
         order = null;
     }
 
-    /** Returns a table of the entries that pass a filter. Without a key order, the filter sees the oldest entry first. */
+    /**
+     * Returns a new table with the entries whose addresses {@code keeps} accepts. If no sorted key index has been
+     * built, the entries are tested oldest first.
+     */
     EntryTable copy(IntPredicate keeps) {
         return copy(List.of(KeyRange.ALL), keeps);
     }

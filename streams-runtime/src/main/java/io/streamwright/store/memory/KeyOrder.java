@@ -9,11 +9,12 @@ import java.util.function.IntPredicate;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Ids of entries in key order: a sorted array, cut into blocks so that an insertion moves few elements.
+ * A sorted index for range scans: an array of entry ids in key order, split into blocks so that an insertion moves few
+ * elements.
  *
- * <p>A block covers the keys from its fence up to the next block's fence, so they all share the common prefix of the two
- * fences. The block keeps the eight bytes after that prefix beside each id. A search compares those heads, and reads an
- * entry only to break a tie, which avoids most cache misses.
+ * <p>A block covers the keys from its lower bound, called its fence, up to the next block's fence, so they all share
+ * the common prefix of the two fences. Beside each id, the block keeps the eight key bytes after that prefix, called
+ * the head. A search compares heads, and reads an entry only to break a tie, which avoids most cache misses.
  *
  * <p>Not thread-safe.
  */
@@ -22,7 +23,10 @@ public final class KeyOrder {
     private static final int BLOCK_BYTES = 128 + BLOCK_ENTRIES * (Integer.BYTES + Long.BYTES);
 
     private final Keys keys;
-    /** The first block has the empty fence, and is the only one that may be empty. */
+    /**
+     * The blocks of the sorted index, in key order. The first has the empty key as its lower bound, and is the only one
+     * that may have no entries.
+     */
     private final List<Block> blocks = new ArrayList<>(List.of(new Block(new byte[0])));
 
     public KeyOrder(Keys keys) {
@@ -93,7 +97,10 @@ public final class KeyOrder {
         return (long) blocks.size() * BLOCK_BYTES;
     }
 
-    /** Called when the range that a block covers has changed. */
+    /**
+     * Recomputes the common key prefix of the block at index {@code number}, and the eight bytes after it that are
+     * cached for each key. Called when the block's key range has changed.
+     */
     private void updateHeads(int number) {
         Block block = blocks.get(number);
         int prefixBytes = number + 1 == blocks.size() ? 0 : Arrays.mismatch(block.fence, blocks.get(number + 1).fence);
@@ -124,7 +131,10 @@ public final class KeyOrder {
         return KeyBytes.compare(fence, 0, fence.length, key) > 0;
     }
 
-    /** Returns the index of the first entry at or after a key that the block covers; its size if there is none. */
+    /**
+     * Returns the index of the block's first entry whose key is at least {@code key}, searching from index {@code
+     * from}; the block's size if there is none. The key must be in the block's key range.
+     */
     private int ceiling(Block block, int from, byte[] key) {
         long head = KeyBytes.head(key, block.prefixBytes, key.length);
         // A linear pass over a few cache lines beats a binary search, whose loads wait for each other.
@@ -149,7 +159,7 @@ public final class KeyOrder {
 
     /** Gives access to the entries' keys. */
     public interface Keys {
-        /** Returns a key in an array that does not change. */
+        /** Returns the key of the entry with this id, in an array that is never modified afterwards. */
         byte[] key(int id);
 
         /** Compares an entry's key with another key, as unsigned bytes. */
@@ -158,7 +168,10 @@ public final class KeyOrder {
             return KeyBytes.compare(key, 0, key.length, other);
         }
 
-        /** Returns the {@link KeyBytes#head} of a key after a prefix. */
+        /**
+         * Returns the eight bytes of an entry's key that follow its first {@code prefixBytes} bytes, packed into an
+         * order-preserving long by {@link KeyBytes#head}.
+         */
         default long head(int id, int prefixBytes) {
             byte[] key = key(id);
             return KeyBytes.head(key, prefixBytes, key.length);

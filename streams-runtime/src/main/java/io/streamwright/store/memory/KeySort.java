@@ -48,7 +48,10 @@ final class KeySort {
         }
     }
 
-    /** Returns the next key bytes, padded with zeros, followed by their count: a prefix sorts before a longer key. */
+    /**
+     * Returns an entry's sort value for one radix pass: the three key bytes from index {@code depth}, padded with
+     * zeros, followed by how many of them exist, so that a prefix sorts before a longer key.
+     */
     private static long digit(EntryArena arena, int address, int depth) {
         int count = Math.min(BYTES_PER_PASS, arena.keyLength(address) - depth);
         Preconditions.checkState(count >= 0, "two entries have the same key");

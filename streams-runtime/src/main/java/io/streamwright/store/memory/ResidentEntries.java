@@ -18,13 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of one store's committed state that is in memory.
  *
- * <p>Three rules hold:
- * <ul>
- *   <li>An entry in memory is the last committed one for its key.
- *   <li>Every key at or above {@code completeFrom} is in memory if it exists. Scans and absent keys in that range need
- *       no disk. Window keys start with their time, so the range covers the newest windows.
- *   <li>For any other key the disk is right, once a dropped range has been written.
- * </ul>
+ * <p>Three rules hold: <ul> <li>An entry in memory is the last committed one for its key. <li>Every key at or above
+ * {@code completeFrom} is in memory if it exists. Scans and lookups of absent keys in that range need no disk access.
+ * Window keys start with their time, so the range covers the newest windows. <li>For any other key the disk has the
+ * last committed value, once any pending range deletion has been written to it. </ul>
  *
  * <p>Guarded by the lock of the task's storage.
  */
@@ -34,19 +31,25 @@ final class ResidentEntries {
     private static final int TOUCHED_KEYS = 256;
     private static final int LOAD_ENTRIES = 512;
     private static final int LOAD_BYTES = 256 << 10;
-    /** A store counts as scanned if it had one scan for this many entries since its last eviction. */
+    /**
+     * The threshold that selects the eviction policy. A store with more than one range scan per this many entries since
+     * its last eviction evicts its lowest keys, rather than its unread entries.
+     */
     private static final int ENTRIES_PER_SCAN = 64;
 
     private final String name;
 
     private EntryTable table = new EntryTable();
-    /** Null while no range is known to be complete. */
+    /** The key at and above which all of the store's entries are in memory; null while no such key is known. */
     private byte @Nullable [] completeFrom;
 
     private OptionalLong position;
     private @Nullable Checkpoint checkpoint;
     private boolean isDirty;
-    /** The range that the next batch deletes before it writes the dirty entries. */
+    /**
+     * The key range that commits have deleted in memory but not yet on disk; null if there is none. The next disk write
+     * deletes it before writing the changed entries.
+     */
     private @Nullable KeyRange dropped;
 
     private long scans;
@@ -75,18 +78,24 @@ final class ResidentEntries {
                 && (completeFrom.length == 0 || (key != null && Arrays.compareUnsigned(completeFrom, key.get()) <= 0));
     }
 
-    /** Scans a key range that is entirely in memory; see {@link KeyOrder#scan}. */
+    /**
+     * Passes the address of each entry in a range to {@code visitor} until it returns false, and returns whether it
+     * accepted them all. The range must be entirely in memory.
+     */
     boolean scan(KeyRange range, boolean forward, IntPredicate visitor) {
         scans++;
         return table.order().scan(range, forward, visitor);
     }
 
-    /** Returns whether a range can be dropped before the previous one is written: a batch drops one range per store. */
+    /**
+     * Returns whether {@code range} can be deleted without first writing to disk. A disk write deletes only one range
+     * per store, so {@code range} must enclose any range whose deletion is still pending.
+     */
     boolean canDrop(KeyRange range) {
         return dropped == null || range.encloses(dropped);
     }
 
-    /** Applies a commit. */
+    /** Applies a commit's changes and changelog offset in memory, and marks them to be written to disk. */
     void apply(CommitChanges changes) {
         StoreUpdate update = changes.update();
         update.dropped().ifPresent(range -> {
@@ -108,7 +117,10 @@ final class ResidentEntries {
         }
     }
 
-    /** Frees replaced entries, tombstones that are no longer needed, and the entries outside some ranges. */
+    /**
+     * Frees the memory of overwritten entries, of tombstones that are no longer needed, and of all entries outside the
+     * key ranges {@code kept}.
+     */
     private void compact(List<KeyRange> kept) {
         table = table.copy(kept, address -> !isRedundantTombstone(address));
     }
@@ -122,7 +134,10 @@ final class ResidentEntries {
         return completeFrom != null && table.arena().compareKey(address, completeFrom) >= 0;
     }
 
-    /** Returns the unwritten commits as one update, which is sorted on the thread that writes it. */
+    /**
+     * Copies the committed changes that are not on disk yet into one update. Sorting them by key is left to the thread
+     * that writes the update.
+     */
     StoreUpdate copyDirty() {
         EntryArena dirty = table.copyDirty();
         StoreUpdate.Changes changes = receiver -> {
@@ -158,7 +173,7 @@ final class ResidentEntries {
         completeFrom = LOWEST_KEY;
     }
 
-    /** Frees about half of the memory. Everything must be on disk. */
+    /** Evicts entries to free about half of this store's memory. All changes must already have been written to disk. */
     void evict() {
         long keptBytes = table.arena().bytes() / 2;
         // Small tables consist mostly of unused space. Freeing at least one entry guarantees progress.
@@ -171,7 +186,10 @@ final class ResidentEntries {
         scans = 0;
     }
 
-    /** Keeps one complete range, since a scan cannot use a range with holes. Tombstones go first. */
+    /**
+     * Frees {@code excessBytes} by evicting all tombstones and then the lowest keys. This keeps the keys in memory
+     * contiguous, since a scan cannot use a range with gaps.
+     */
     private void evictLowestKeys(long excessBytes) {
         EntryArena arena = table.arena();
         Victims victims = new Victims(excessBytes - bytesOf(arena::isTombstone));
@@ -179,7 +197,10 @@ final class ResidentEntries {
         table = table.copy(address -> !arena.isTombstone(address) && !victims.take(address));
     }
 
-    /** Second chance: the oldest entries that were not read since the last eviction go first. */
+    /**
+     * Frees {@code excessBytes} with a second-chance policy: the oldest entries that were not read since the last
+     * eviction are evicted first.
+     */
     private void evictUnreferenced(long excessBytes) {
         EntryArena arena = table.arena();
         long remainingBytes = excessBytes - bytesOf(this::isRedundantTombstone);
@@ -208,7 +229,10 @@ final class ResidentEntries {
         position = diskPosition;
     }
 
-    /** Takes entries for eviction up to a number of bytes, and shrinks the complete range to exclude them. */
+    /**
+     * Selects entries for eviction up to a number of bytes, and shrinks the key range that is known to be entirely in
+     * memory to exclude them.
+     */
     private final class Victims {
         private long wantedBytes;
 

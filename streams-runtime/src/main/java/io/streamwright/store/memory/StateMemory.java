@@ -15,7 +15,10 @@ public final class StateMemory {
     /** The budget of all active tasks and global stores in this process. */
     public static final StateMemory PROCESS = new StateMemory();
 
-    /** The configured budget of each member. Changed under this object's monitor, together with {@code maxBytes}. */
+    /**
+     * The stores that share the budget, each with the budget size that its application configured. Changed under this
+     * object's monitor, together with {@code maxBytes}.
+     */
     private final Map<Member, Long> members = new ConcurrentHashMap<>();
 
     private final AtomicLong usedBytes = new AtomicLong();
@@ -38,7 +41,7 @@ public final class StateMemory {
         usedBytes.addAndGet(bytes);
     }
 
-    /** Returns the heap that the members' entries take. */
+    /** Returns the heap used by the cached entries of all stores that share this budget. */
     public long usedBytes() {
         return usedBytes.get();
     }
@@ -61,7 +64,9 @@ public final class StateMemory {
         }
     }
 
-    /** A store that takes memory. Any thread may call it. */
+    /**
+     * A store whose cached entries count toward the shared memory budget and can be evicted. Any thread may call it.
+     */
     interface Member {
         long evictableBytes();
 

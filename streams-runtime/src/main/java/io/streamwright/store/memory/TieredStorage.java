@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
  * <p>Confined to the task's thread. Any thread may read the stores.
  */
 public final class TieredStorage implements CommittedStorage {
-    /** Bounds the copy that a batch takes, on the heap and in RocksDB. */
+    /**
+     * The size of unwritten changes above which a flush starts. It bounds the memory that a flush needs to copy them,
+     * on the heap and in RocksDB.
+     */
     private static final long MAX_DIRTY_BYTES = 32L << 20;
 
     private final CommittedStorage disk;
@@ -43,10 +46,10 @@ public final class TieredStorage implements CommittedStorage {
     private long flushedAtNanos;
 
     /**
-     * Creates an empty tier.
+     * Creates an empty heap cache in front of a task's storage.
      *
-     * @param disk closed with this storage
-     * @param memory the budget to share
+     * @param disk the underlying storage, which is closed with this one
+     * @param memory the heap budget, shared with other tasks
      * @param memoryMaxBytes the size that this task's application has configured for the budget
      */
     public TieredStorage(

@@ -23,14 +23,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Look-ups take the storage's read lock; everything else takes its write lock.
  */
 final class TieredStore implements CommittedStore, StateMemory.Member {
-    /** Keeps a store well inside an arena's address space, and bounds the pause of an eviction. */
+    /**
+     * The heap usage above which a store evicts entries, whatever the shared budget. It keeps the store well within its
+     * 32-bit entry addresses, and bounds the pause of an eviction.
+     */
     private static final long MAX_STORE_BYTES = 1L << 30;
 
     private static final int CPU_CACHE_BYTES = 1 << 20;
     private static final int MISSES_PER_LOAD = 16;
-    /** Entries are loaded ahead while less than this fraction of the budget is used. */
+    /** The fraction of the memory budget below which cache misses also preload other entries from disk. */
     private static final double LOAD_BELOW = 0.75;
-    /** Replaces {@link #LOAD_BELOW} once a store has evicted entries, so that it does not load them straight back. */
+    /**
+     * The fraction of the memory budget below which a store that has evicted entries preloads from disk again. Lower
+     * than {@link #LOAD_BELOW}, so that it does not load them straight back.
+     */
     private static final double RELOAD_BELOW = 0.25;
 
     private static final int FIRST_SCAN_ENTRIES = 4;
@@ -103,7 +109,10 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         return value;
     }
 
-    /** Takes the read lock at a moment when the disk is right about all keys that are not in memory. */
+    /**
+     * Acquires the read lock, first writing any pending range deletion to disk, so that the disk is up to date for all
+     * keys that are not in memory.
+     */
     private void lockForDiskRead() {
         lock.shared().lock();
         if (hasUnwrittenDrop) {
@@ -175,7 +184,10 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         reclaim();
     }
 
-    /** Misses warm the store up: reading in key order is several times cheaper than missing each key. */
+    /**
+     * Counts a cache miss and, every few misses, preloads a batch of entries from disk if the memory budget allows.
+     * Reading in key order is several times cheaper than a miss for each key.
+     */
     private void countMiss() {
         if (++misses % MISSES_PER_LOAD == 0 && memory.isBelow(hasEvicted ? RELOAD_BELOW : LOAD_BELOW)) {
             loadMore();
@@ -214,7 +226,10 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         return disk.hasSnapshotIterators();
     }
 
-    /** Returns false for a user-supplied store. It cannot keep versions, so it gets each commit at once and serves all scans. */
+    /**
+     * Returns whether commits may stay in memory and be written to the underlying store later. False for a
+     * user-supplied store: it has no snapshots, so it gets each commit at once and serves all scans.
+     */
     boolean writesBehind() {
         return disk.hasSnapshotIterators();
     }
@@ -234,7 +249,12 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         return resident.position();
     }
 
-    /** Does the disk access that must precede a change, so that applying it cannot fail halfway. Needs the write lock. */
+    /**
+     * Prepares for a change to the entries in memory by switching open iterators and snapshots to disk. All necessary
+     * disk access happens here, so that applying the change cannot fail halfway. Needs the write lock.
+     *
+     * @param dropped the key range that the change will delete, if any
+     */
     void prepareChange(Optional<KeyRange> dropped) {
         RuntimeException failure = evictionFailure;
         if (failure != null) {
@@ -315,19 +335,30 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     }
 
     private interface MemoryReader {
-        /** Continues on disk, which equals memory at this moment. Called under the write lock. */
+        /**
+         * Switches this iterator or snapshot from the entries in memory to those on disk, so that the next commit does
+         * not affect it. Called under the write lock, when the disk holds all commits so far.
+         */
         void moveToDisk();
     }
 
-    /** Copies a range from memory in growing batches, until it ends or has to continue on disk. Used by one thread. */
+    /**
+     * A range iterator that copies entries from memory in batches of growing size. It switches to disk if the range is
+     * not entirely in memory or a commit arrives. Used by one thread.
+     */
     private final class Scan implements BytesIterator, MemoryReader {
         private final boolean forward;
         private final List<KeyValue<Bytes, byte[]>> batch = new ArrayList<>(FIRST_SCAN_ENTRIES);
         private long batchBytes;
         private int next;
-        /** The keys after the batch; null if there are none. */
+        /**
+         * The part of the key range that remains after the entries copied from memory so far; null if nothing remains.
+         */
         private @Nullable KeyRange rest;
-        /** Iterates over {@code rest}. Set under the lock; read without it only after {@link #refill} has seen it. */
+        /**
+         * The disk iterator over the remaining key range; null while the scan reads from memory. Set under the lock;
+         * read without it only after {@link #refill} has seen it.
+         */
         private @Nullable BytesIterator onDisk;
 
         Scan(KeyRange range, boolean forward) {
@@ -421,7 +452,10 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         }
     }
 
-    /** Reads the store itself until the next commit, and a snapshot on disk after that. Look-ups cache nothing. */
+    /**
+     * A point-in-time view that reads the live store until the next commit, and after that a disk snapshot taken just
+     * before the commit. Its lookups add nothing to the cache.
+     */
     private final class Snapshot implements CommittedSnapshot, MemoryReader {
         private @Nullable CommittedSnapshot onDisk;
 

@@ -29,11 +29,16 @@ final class WriteBehind implements AutoCloseable {
     private final BlockingCalls background;
     private final List<ResidentEntries> stores = new ArrayList<>();
 
-    /** Writes the batch that is not known to be on disk yet; null if there is none. */
+    /**
+     * The action that writes the latest batch of changes, kept for a retry until the batch is known to be on disk; null
+     * if no batch is pending.
+     */
     private @Nullable Runnable unconfirmed;
-    /** The background attempt to write that batch; null once its result was read. */
+    /** The background write of the pending batch of changes; null if none was started or its result has been read. */
     private @Nullable Future<?> attempt;
-    /** Whether memory holds part of a commit. */
+    /**
+     * Whether a commit has been only partly applied to the entries in memory, which must then not be written to disk.
+     */
     private boolean isTorn;
 
     WriteBehind(TaskId task, CommittedStorage disk) {
@@ -122,7 +127,7 @@ final class WriteBehind implements AutoCloseable {
         return write;
     }
 
-    /** Writes the remaining commits. */
+    /** Writes the committed changes that are still only in memory to disk, and stops the background thread. */
     @Override
     public void close() {
         try (background) {

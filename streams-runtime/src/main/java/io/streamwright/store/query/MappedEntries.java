@@ -17,7 +17,10 @@ public class MappedEntries<K, S, V> implements KeyValueIterator<K, V> {
     private final KeyValueIterator<K, S> stored;
     private final Showing<S, V> shown;
 
-    /** Wraps {@code stored}, which is closed with this iterator. */
+    /**
+     * Creates an iterator that converts each value of {@code stored} with {@code shown}. Closing it closes {@code
+     * stored}.
+     */
     public MappedEntries(KeyValueIterator<K, S> stored, Showing<S, V> shown) {
         this.stored = stored;
         this.shown = shown;
@@ -45,7 +48,7 @@ public class MappedEntries<K, S, V> implements KeyValueIterator<K, V> {
         stored.close();
     }
 
-    /** The variant for the windows of one key. */
+    /** A {@code WindowStoreIterator} over the windows of one key that converts the values of another. */
     public static final class OfWindows<S, V> extends MappedEntries<Long, S, V> implements WindowStoreIterator<V> {
         public OfWindows(WindowStoreIterator<S> stored, Showing<S, V> shown) {
             super(stored, shown);

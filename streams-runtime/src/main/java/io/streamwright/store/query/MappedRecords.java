@@ -18,7 +18,10 @@ final class MappedRecords<K, S, V> implements ReadOnlyRecordIterator<K, V> {
     private final KeyValueIterator<K, S> stored;
     private final BiFunction<K, S, ReadOnlyRecord<K, V>> shown;
 
-    /** Wraps {@code stored}, which is closed with this iterator. */
+    /**
+     * Creates an iterator that converts each entry of {@code stored} to a record with {@code shown}. Closing it closes
+     * {@code stored}.
+     */
     MappedRecords(KeyValueIterator<K, S> stored, BiFunction<K, S, ReadOnlyRecord<K, V>> shown) {
         this.stored = stored;
         this.shown = shown;

@@ -15,13 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 record RecordClock(long streamTimeMs, int sequence) {
 
-    /** The store key, which sorts after all records. */
+    /**
+     * The reserved key under which a join buffer stores its stream time and sequence counter. It sorts after the keys
+     * of all buffered records.
+     */
     static final Bytes KEY = Bytes.wrap(new byte[] {(byte) 0xFF});
 
-    /** The initial state. */
+    /** The stream time and sequence counter of a join buffer that has not received a record yet. */
     static final RecordClock FRESH = new RecordClock(-1, 0);
 
-    /** Reads a clock; null if there is none. */
+    /** Deserializes a join buffer's stream time and sequence counter; returns null if {@code stored} is null. */
     static @Nullable RecordClock of(byte @Nullable [] stored) {
         if (stored == null) {
             return null;
@@ -30,7 +33,7 @@ record RecordClock(long streamTimeMs, int sequence) {
         return new RecordClock(bytes.getLong(), bytes.getInt());
     }
 
-    /** Returns the stored bytes. */
+    /** Serializes the stream time and sequence counter. */
     byte[] toBytes() {
         return ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
                 .putLong(streamTimeMs)

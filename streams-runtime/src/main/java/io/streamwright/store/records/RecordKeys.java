@@ -15,13 +15,17 @@ import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between the entries of a join buffer and changelog records. The {@link RecordClock} is not logged. */
+/**
+ * Converts between the entries of a stream-table join's buffer and changelog records. The entry with the buffer's
+ * stream time and sequence counter ({@link RecordClock}) is not logged.
+ */
 public final class RecordKeys implements StoreKeys {
 
     private RecordKeys() {}
 
     /**
-     * Returns the converter for a buffer.
+     * Returns the converter between a join buffer's entries and its changelog records, after checking that any data in
+     * {@code store} is that of a join buffer.
      *
      * @throws StoreInvariantException if the data was written by another type of store
      */

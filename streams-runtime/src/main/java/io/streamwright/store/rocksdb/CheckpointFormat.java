@@ -7,8 +7,10 @@ import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Stores a {@link Checkpoint} beside the {@link StorePosition}: format (1 byte), topic id (16), time (8), end offset (8)
- * and partition time (8). It has a key of its own, which releases without checkpoints ignore.
+ * Serializes a {@link Checkpoint}, the record of when a store was last up to date with its changelog, for RocksDB.
+ *
+ * <p>The fields are format version (1 byte), topic id (16), time (8), end offset (8) and partition time (8). The value
+ * is stored beside the {@link StorePosition} under a key of its own, which releases without checkpoints ignore.
  */
 final class CheckpointFormat {
     private static final byte FORMAT = 1;

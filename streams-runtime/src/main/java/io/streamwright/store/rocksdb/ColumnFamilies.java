@@ -18,8 +18,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * An open RocksDB with one column family per store and one for the positions. RocksDB requires all families to be
- * opened, so those of removed stores are opened too and left unchanged.
+ * A task's open RocksDB database, with one column family per store and one for the stores' changelog offsets. RocksDB
+ * requires all families to be opened, so those of removed stores are opened too and left unchanged.
  *
  * <p>Confined to the task's thread.
  */

@@ -11,10 +11,13 @@ import org.rocksdb.DBOptionsInterface;
 import org.rocksdb.MutableDBOptionsInterface;
 import org.rocksdb.Options;
 
-/** A snapshot of the comparable database-wide RocksDB options, by name. */
+/**
+ * The values of the database-wide RocksDB options by name, captured to detect which of them a user's config setter
+ * changes.
+ */
 record DatabaseSettings(Map<String, Object> values) {
 
-    /** Captures the current values. */
+    /** Captures the current values of the database-wide settings in {@code options}. */
     static DatabaseSettings in(Options options) {
         Map<String, Object> values = new TreeMap<>();
         for (Class<?> type : List.of(DBOptionsInterface.class, MutableDBOptionsInterface.class)) {
@@ -51,7 +54,7 @@ record DatabaseSettings(Map<String, Object> values) {
         }
     }
 
-    /** Returns the names of the settings that differ. */
+    /** Returns the names of the RocksDB options that have a different value in {@code later}. */
     List<String> changedIn(DatabaseSettings later) {
         List<String> changed = new ArrayList<>();
         values.forEach((name, value) -> {

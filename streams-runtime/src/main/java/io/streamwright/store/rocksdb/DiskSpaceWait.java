@@ -11,10 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes an application's stores wait for space on a full disk. RocksDB keeps its memtables, rejects writes, and resumes
- * by itself once there is room. Throwing instead could surface in a processor, and be blamed on its record.
+ * Makes an application's RocksDB writes wait for space on a full disk instead of failing. RocksDB keeps its memtables,
+ * rejects writes, and resumes by itself once there is room. An exception could surface in a processor, and be blamed on
+ * its record.
  *
- * <p>Thread-safe. Like the locks on state directories, the registrations belong to the process.
+ * <p>Thread-safe. The set of state directories for which waiting is enabled is shared by the whole process.
  */
 public final class DiskSpaceWait implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceWait.class);
@@ -30,7 +31,12 @@ public final class DiskSpaceWait implements AutoCloseable {
         this.isRunning = isRunning;
     }
 
-    /** Lets the stores under a directory wait for as long as their application runs, so that closing it ends the wait. */
+    /**
+     * Makes writes to the stores under {@code stateDirectory} wait when the disk is full, until the returned object is
+     * closed.
+     *
+     * @param isRunning tells whether the application is running, so that closing the application ends the wait
+     */
     public static DiskSpaceWait enable(Path stateDirectory, BooleanSupplier isRunning) {
         DiskSpaceWait wait = new DiskSpaceWait(stateDirectory, isRunning);
         ENABLED.add(wait);

@@ -49,7 +49,7 @@ final class FamilyOptions implements AutoCloseable {
         }
     }
 
-    /** Called when the database is closed. */
+    /** Closes the user's config setters and frees the native option objects. Call it after the database is closed. */
     @Override
     public void close() {
         try {

@@ -21,7 +21,10 @@ final class RocksDbIterator implements BytesIterator {
     private final RocksDbStore store;
     private final boolean forward;
     private final ReadOptions options;
-    /** The bounds, which RocksDB does not copy. */
+    /**
+     * The lower and upper key bounds of the range. RocksDB does not copy them, so they stay open until the iterator
+     * closes.
+     */
     private final List<Slice> bounds;
 
     private final RocksIterator entries;

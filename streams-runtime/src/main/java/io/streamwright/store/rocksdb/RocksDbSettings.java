@@ -16,18 +16,30 @@ import org.rocksdb.WriteBufferManager;
  * the lifetime of the process.
  */
 final class RocksDbSettings {
-    /** Blocks, indexes, filters and write buffers of all tasks together. */
+    /**
+     * The size of the RocksDB block cache, which covers the data blocks, indexes, filters and write buffers of all
+     * tasks in the process.
+     */
     private static final long SHARED_CACHE_BYTES = 128L << 20;
     /** The part of the cache for write buffers. Above it, the largest buffer is flushed. */
     private static final long SHARED_WRITE_BUFFER_BYTES = 64L << 20;
 
-    /** Room for buffers that wait to be flushed, so that writes do not wait for the disk. */
+    /**
+     * The maximum number of memtables per column family. Several can wait to be flushed, so that writes do not wait for
+     * the disk.
+     */
     private static final int MAX_WRITE_BUFFERS = 6;
 
-    /** Keys that miss the memory tier are rarely in a write buffer, so a Bloom filter saves most searches of it. */
+    /**
+     * The size of a memtable's Bloom filter, as a fraction of the memtable's size. Keys that miss the heap cache in
+     * front of RocksDB are rarely in a memtable, so the filter saves most searches of it.
+     */
     private static final double WRITE_BUFFER_FILTER_RATIO = 0.01;
 
-    /** Every write buffer is charged a whole block. With RocksDB's 1 MiB, a few dozen tasks exhaust the budget and flush constantly. */
+    /**
+     * The size of the blocks in which a memtable allocates memory. Each memtable counts at least one block against the
+     * shared write buffer limit, so with RocksDB's default of 1 MiB a few dozen tasks would flush constantly.
+     */
     private static final long ARENA_BLOCK_BYTES = 64L << 10;
 
     private static final int BLOCK_BYTES = 8 << 10;

@@ -34,15 +34,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Committed entries and positions of one task's persistent stores, in one RocksDB.
+ * Keeps the committed entries and changelog offsets of one task's persistent stores in one RocksDB database.
  *
- * <h2>Why entries and positions never disagree</h2>
+ * <p>The changelog is the write-ahead log, so RocksDB's own is off: a killed process loses unflushed writes. Entries
+ * and offsets still never disagree. They are written in one batch, and a flush takes all column families as of the same
+ * batch ({@code atomic_flush}). A restart therefore finds the state after some batch, offsets included, and restores
+ * the rest from the changelog.
  *
- * <p>The changelog is the write-ahead log, so RocksDB's own is off: a killed process loses what was not flushed. Entries and
- * positions are written in one batch, and a flush takes all column families as of the same batch ({@code atomic_flush}). What a
- * restart finds is therefore the state after some batch, positions included; the changelog holds the rest.
- *
- * <p>One thread writes at a time; the memory tier in front ensures that. RocksDB flushes and compacts on threads of its own.
+ * <p>One thread writes at a time; the heap cache in front of this storage ensures that. RocksDB flushes and compacts on
+ * threads of its own.
  */
 final class RocksDbStorage implements CommittedStorage {
     private static final Logger LOG = LoggerFactory.getLogger(RocksDbStorage.class);
@@ -55,7 +55,10 @@ final class RocksDbStorage implements CommittedStorage {
     private final Map<String, RocksDbStore> stores = new HashMap<>();
     private final Map<String, Long> positions = new HashMap<>();
     private final Map<String, Checkpoint> initialCheckpoints = new HashMap<>();
-    /** Batches are sorted, so each insertion starts its search at the previous one. */
+    /**
+     * Write options that disable RocksDB's write-ahead log. They also make each memtable insertion start its search at
+     * the previous one, because batches are sorted.
+     */
     private final WriteOptions withoutLog =
             new WriteOptions().setDisableWAL(true).setMemtableInsertHintPerBatch(true);
 
@@ -128,7 +131,12 @@ final class RocksDbStorage implements CommittedStorage {
         return name.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** State that was written without a checkpoint counts as being as old as its newest file. */
+    /**
+     * Estimates when, and up to which offset, a store last matched its changelog, for state that was saved without this
+     * information. The time is that of the database's newest file.
+     *
+     * @param found the changelog position that was saved with the store
+     */
     private Checkpoint estimateCheckpoint(StoreLayout layout, StorePosition found) {
         long writtenAtMs = families.database().getLiveFilesMetaData().stream()
                 .mapToLong(file -> new File(file.path(), file.fileName()).lastModified())
@@ -139,8 +147,10 @@ final class RocksDbStorage implements CommittedStorage {
     }
 
     /**
-     * Handles a store whose changelog topic has changed. A source topic has all rows of its table, whereas a new
-     * changelog has none.
+     * Handles a store whose changelog topic differs from the one saved on disk in {@code found}. If the new topic is a
+     * source topic, it has all rows of the table, and the store is emptied to be restored from it.
+     *
+     * @throws StoreInvariantException if the new topic is a dedicated changelog, which has none of the store's entries
      */
     private void changeChangelog(TaskId taskId, StoreLayout layout, StorePosition found) {
         String change =
@@ -157,7 +167,12 @@ final class RocksDbStorage implements CommittedStorage {
         rebuild(taskId, layout, change);
     }
 
-    /** Handles a store whose value format has changed. Its changelog format is the same with and without headers. */
+    /**
+     * Handles a store whose value format differs from the one saved on disk in {@code found}, by emptying it to be
+     * restored. This works because the changelog format is the same with and without headers.
+     *
+     * @throws StoreInvariantException if the store has no changelog, or neither format has headers
+     */
     private void changeValueLayout(TaskId taskId, StoreLayout layout, StorePosition found) {
         String change = "holds values laid out as " + found.valueLayout() + ", but the topology asks for "
                 + layout.valueLayout();
@@ -181,7 +196,10 @@ final class RocksDbStorage implements CommittedStorage {
                 + families.database().getName() + " " + problem);
     }
 
-    /** The stores of a task share the directory, so deleting it is safe only if all of them can be restored. */
+    /**
+     * Returns the advice, for an error message, on how to rebuild a task's state. Its stores share one directory, so
+     * deleting that is advised only if all of them can be restored.
+     */
     private static String rebuildAdvice(TaskId taskId, Collection<StoreLayout> stores) {
         List<String> unlogged = stores.stream()
                 .filter(store -> store.changelog().isEmpty() && !RowTime.isIndex(store.name()))
@@ -287,7 +305,10 @@ final class RocksDbStorage implements CommittedStorage {
         }
     }
 
-    /** Deletes all entries and sets the position to zero, in one batch: a crash leaves the old or the empty store. */
+    /**
+     * Deletes all entries of a store and sets its changelog offset to zero, in one batch: a crash leaves the old or the
+     * empty store.
+     */
     @Override
     public void reset(String name) {
         RocksDbStore store = named(name);

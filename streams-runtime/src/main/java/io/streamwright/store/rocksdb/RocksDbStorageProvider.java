@@ -13,7 +13,7 @@ import java.util.Map;
 /** Opens RocksDB for persistent stores. */
 public final class RocksDbStorageProvider implements PersistentStorageProvider {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Creates the provider. Called by {@link java.util.ServiceLoader}. */
     public RocksDbStorageProvider() {}
 
     @Override

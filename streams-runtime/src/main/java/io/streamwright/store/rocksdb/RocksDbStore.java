@@ -67,7 +67,7 @@ final class RocksDbStore implements CommittedStore {
         }
     }
 
-    /** RocksDB's iterators see the database as of their opening. */
+    /** Returns true: a RocksDB iterator does not see writes made after it was opened. */
     @Override
     public boolean hasSnapshotIterators() {
         return true;

@@ -31,7 +31,10 @@ final class StoreOptions extends Options {
         super(database, family);
     }
 
-    /** Returns the names of the ignored options, in call order. */
+    /**
+     * Returns the names of the options that the user's config setter tried to change and that were ignored, in call
+     * order.
+     */
     List<String> refused() {
         return new ArrayList<>(refused);
     }

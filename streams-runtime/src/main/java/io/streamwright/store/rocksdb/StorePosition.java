@@ -7,11 +7,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The metadata persisted with each store's entries.
+ * The metadata saved with a store's entries in RocksDB, from which a restart learns where to resume the restore and how
+ * values are encoded.
  *
- * <p>In bytes: format (1), value layout (1), position (8), the changelog partition as text.
+ * <p>In bytes: format version (1), value layout (1), position (8), the changelog partition as text.
  *
  * @param position the first changelog offset not in the store; negative without a changelog
+ * @param valueLayout whether the stored values include a timestamp and headers
  * @param changelog the partition that the position belongs to; empty without a changelog
  */
 record StorePosition(long position, ValueLayout valueLayout, String changelog) {
@@ -50,7 +52,7 @@ record StorePosition(long position, ValueLayout valueLayout, String changelog) {
                 position, layout, StandardCharsets.UTF_8.decode(buffer).toString());
     }
 
-    /** These ids are persisted and must not change. */
+    /** Returns the byte that identifies a value format on disk. These ids must not change. */
     private static byte idOf(ValueLayout layout) {
         return switch (layout) {
             case PLAIN -> 0;

@@ -20,14 +20,19 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts a user-supplied versioned store to {@link VersionedLayout}.
+ * Presents a user-supplied versioned store as sorted entries in the format of the built-in versioned store, {@link
+ * VersionedLayout}.
  *
  * <p>Such a store cannot list keys or versions, so their index is on the heap and only values are in the store. A
- * version that is ahead of stream time stays on the heap, because it would expire history that lagging inputs need.
+ * version that is ahead of stream time stays on the heap, because writing it would make the store expire history that
+ * lagging inputs need.
  */
 public final class SuppliedVersions implements SuppliedEntries {
 
-    /** Stands in the index for a value in the supplied store. No stored version is empty. */
+    /**
+     * The placeholder in the heap index for a value that is kept in the user-supplied store. It is unambiguous, since
+     * no encoded value is empty.
+     */
     private static final byte[] IN_STORE = {};
 
     private final VersionedBytesStore store;
@@ -123,7 +128,14 @@ public final class SuppliedVersions implements SuppliedEntries {
         }
     }
 
-    /** Returns the version's new entry in the index. */
+    /**
+     * Writes one version of a key to the user-supplied store.
+     *
+     * @param version the encoded record key and timestamp
+     * @param stored the encoded value or tombstone
+     * @return the value to keep in the heap index: {@code stored} for a tombstone or a rejected write, otherwise the
+     *     placeholder {@code IN_STORE}
+     */
     private byte[] moveToStore(Bytes version, byte[] stored) {
         long timestampMs = VersionedLayout.timestampOf(version);
         long validTo =

@@ -15,8 +15,8 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes store that a versioned store supplier returns, for users' tests. Returned values are prefixed with their
- * timestamp. Range scans and writes without a timestamp are unsupported.
+ * The bytes store that {@code get()} of a built-in versioned store supplier returns, so that users can call it in their
+ * tests. Returned values are prefixed with their timestamp. Range scans and writes without a timestamp are unsupported.
  *
  * <p>Confined to the task's thread.
  */

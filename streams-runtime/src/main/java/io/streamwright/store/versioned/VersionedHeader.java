@@ -5,23 +5,25 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata of a versioned store.
+ * The metadata of a versioned store: its stream time, and how far old versions have been removed.
  *
- * <p>Stored as an unlogged entry, so it is committed, rolled back and recovered together with the versions. A restore
- * recomputes it from the changelog.
+ * <p>It is an entry of the store, so it is committed, rolled back and recovered together with the versions. It is not
+ * written to the changelog; a restore recomputes it.
  *
- * @param observedMs the highest timestamp written, held back by the watermark; -1 before the first write
- * @param expiredMs expiry has processed all time index entries before this time; see {@link VersionedLayout}
+ * @param observedMs the store's stream time: the highest timestamp written, or less while an input lags in event time;
+ *     -1 before the first write
+ * @param expiredMs the timestamp before which superseded versions have been removed, using the time index of {@link
+ *     VersionedLayout}
  */
 record VersionedHeader(long observedMs, long expiredMs) {
 
-    /** The store key, which sorts after all versions. */
+    /** The reserved key under which a versioned store keeps this metadata. It sorts after all other entries. */
     static final Bytes KEY = Bytes.wrap(new byte[] {(byte) 0xFF});
 
-    /** The header of a new store. */
+    /** The metadata of a versioned store that has never been written to. */
     static final VersionedHeader FRESH = new VersionedHeader(-1, 0);
 
-    /** Reads a header; null if there is none. */
+    /** Deserializes a versioned store's metadata entry; returns null if {@code stored} is null. */
     static @Nullable VersionedHeader of(byte @Nullable [] stored) {
         if (stored == null) {
             return null;
@@ -30,7 +32,6 @@ record VersionedHeader(long observedMs, long expiredMs) {
         return new VersionedHeader(bytes.getLong(), bytes.getLong());
     }
 
-    /** Returns the stored bytes. */
     byte[] toBytes() {
         return ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(observedMs)

@@ -42,7 +42,10 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
         return new VersionedKeys(supplier);
     }
 
-    /** Does not log the removal of expired versions, which is left to log compaction. */
+    /**
+     * Returns the changelog record for a write of a version. Returns null for index and metadata entries, and for the
+     * removal of an expired version, which is left to log compaction.
+     */
     @Override
     public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
         byte[] stored = write.value();
@@ -55,7 +58,10 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
                 VersionedLayout.timestampOf(write.key()));
     }
 
-    /** Returns empty, since puts remove expired versions incrementally. */
+    /**
+     * Returns empty: a versioned store has no key range to delete at once, since each put removes a few expired
+     * versions.
+     */
     @Override
     public Optional<KeyRange> expiredRange(TransactionalStore store) {
         return Optional.empty();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Numbers are big-endian and non-negative, so byte order matches numeric order.
  */
 final class VersionedLayout {
-    /** The value of a time index entry. */
+    /** The empty value of every entry in the store's index by timestamp, whose keys hold all the information. */
     static final byte[] NOTHING = new byte[0];
 
     private static final byte VERSION = 1;
@@ -47,24 +47,26 @@ final class VersionedLayout {
         return KeyRange.closed(version(key, fromMs), version(key, toMs));
     }
 
-    /** Returns whether a store key belongs to a version. */
+    /**
+     * Returns whether a store key is that of a record version, and not of a time index entry or the store's metadata.
+     */
     static boolean isVersion(Bytes stored) {
         return stored.get()[0] == VERSION;
     }
 
-    /** Returns the timestamp of a version. */
+    /** Extracts the timestamp from {@code version}, the store key of a record version. */
     static long timestampOf(Bytes version) {
         byte[] bytes = version.get();
         return ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES);
     }
 
-    /** Returns the key of a version. */
+    /** Extracts the serialized record key from {@code version}, the store key of a record version. */
     static byte[] keyOf(Bytes version) {
         byte[] bytes = version.get();
         return Arrays.copyOfRange(bytes, VERSION_KEY_START, bytes.length - Long.BYTES);
     }
 
-    /** Returns the stored bytes of a value; null is a deletion. */
+    /** Encodes a serialized value for the store, or a tombstone marker if {@code value} is null. */
     static byte[] toStored(byte @Nullable [] value) {
         if (value == null) {
             return new byte[] {DELETION};
@@ -77,12 +79,15 @@ final class VersionedLayout {
         return stored[0] == DELETION;
     }
 
-    /** Returns the value of stored bytes; null if they are a deletion. */
+    /** Decodes the value of a store entry into the serialized record value; null for a tombstone. */
     static byte @Nullable [] fromStored(byte[] stored) {
         return isDeletion(stored) ? null : Arrays.copyOfRange(stored, 1, stored.length);
     }
 
-    /** Returns the store key of a time index entry. */
+    /**
+     * Returns the store key that lists a version of {@code key} in the index by timestamp, which is used to find
+     * expired versions.
+     */
     static Bytes moment(long timestampMs, byte[] key) {
         return Bytes.wrap(ByteBuffer.allocate(MOMENT_KEY_START + key.length)
                 .put(MOMENT)
@@ -91,17 +96,20 @@ final class VersionedLayout {
                 .array());
     }
 
-    /** Returns the time index range for {@code [startMs, endMs)}. */
+    /**
+     * Returns the key range of the store's index by timestamp that lists the versions with timestamps in {@code
+     * [startMs, endMs)}.
+     */
     static KeyRange moments(long startMs, long endMs) {
         return new KeyRange(moment(startMs, NOTHING), moment(endMs, NOTHING));
     }
 
-    /** Returns the timestamp of a time index entry. */
+    /** Extracts the timestamp from {@code moment}, a key of the store's index by timestamp. */
     static long timeOf(Bytes moment) {
         return ByteBuffer.wrap(moment.get()).getLong(1);
     }
 
-    /** Returns the record key of a time index entry. */
+    /** Extracts the serialized record key from {@code moment}, a key of the store's index by timestamp. */
     static byte[] keyOfMoment(Bytes moment) {
         return Arrays.copyOfRange(moment.get(), MOMENT_KEY_START, moment.get().length);
     }

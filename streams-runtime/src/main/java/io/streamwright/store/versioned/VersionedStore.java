@@ -44,7 +44,10 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         this.supplier = settings(spec);
     }
 
-    /** Returns the retention of a store of any supplier, and how often old versions are removed. */
+    /**
+     * Returns a built-in supplier that carries a versioned store's history retention and segment interval. For a
+     * user-supplied store, one is created with the same name and retention.
+     */
     public static BuiltInVersionedStore settings(VersionedStoreSpec<?, ?> spec) {
         return spec.builtIn().orElseGet(() -> (BuiltInVersionedStore) Stores.inMemoryVersionedKeyValueStore(
                 spec.name(), Duration.ofMillis(spec.supplier().historyRetentionMs())));

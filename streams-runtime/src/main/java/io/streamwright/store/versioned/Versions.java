@@ -41,10 +41,16 @@ import org.jspecify.annotations.Nullable;
  * @param supplier provides the history retention
  */
 record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
-    /** Maximum number of expired time index entries that a put processes. Each put adds one entry. */
+    /**
+     * The maximum number of entries in the index by timestamp that one put processes to remove expired versions. Each
+     * put adds only one entry, so removal keeps up.
+     */
     private static final int MOMENTS_PER_PUT = 2;
 
-    /** The changelog header of a version that was ahead of the watermark, so that a restore keeps the same history. */
+    /**
+     * The name of the changelog header that holds the store's stream time, added to versions with a later timestamp. It
+     * keeps a restore from expiring more history than the original writes did.
+     */
     private static final String STORE_TIME = "streamwright.storeTime";
 
     VersionedHeader header() {
@@ -61,12 +67,17 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
         return timestampMs >= horizonMs(header());
     }
 
-    /** Adds a version, a deletion if the value is null; returns what the store's {@code put} returns. */
+    /**
+     * Adds a version of {@code key}, which is a tombstone if {@code value} is null.
+     *
+     * @return the timestamp until which the version is valid; {@code PUT_RETURN_CODE_VALID_TO_UNDEFINED} for the latest
+     *     version; {@code PUT_RETURN_CODE_NOT_PUT} if it is older than the history retention
+     */
     long put(byte[] key, byte @Nullable [] value, long timestampMs) {
         return put(key, value, timestampMs, timestampMs - bytes.currentLeadMs());
     }
 
-    /** Adds the version of a changelog record. */
+    /** Restores a changelog record as a version of {@code key}, valid from the record's timestamp. */
     void restore(byte[] key, LogRecord record) {
         Header time = new RecordHeaders(record.headers()).lastHeader(STORE_TIME);
         put(
@@ -120,7 +131,10 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
         return bytes.nearest(VersionedLayout.versions(key, 0, Long.MAX_VALUE), false);
     }
 
-    /** Removes a few expired versions, and returns the header with the updated expiry progress. */
+    /**
+     * Removes a few versions that are past the history retention, and returns the store's metadata, {@code header},
+     * updated with how far the removal has got.
+     */
     private VersionedHeader expired(VersionedHeader header) {
         long dueMs = Math.max(0, horizonMs(header)) / supplier.segmentIntervalMs() * supplier.segmentIntervalMs();
         VersionedHeader reached = header;
@@ -162,7 +176,10 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
         return newest == null ? null : version(newest, null);
     }
 
-    /** Returns the version valid at a time, without its end; null if there is none or it has expired. */
+    /**
+     * Returns the version of {@code key} that was valid at {@code timeMs}, with its valid-to timestamp unset; null if
+     * there is none or it has expired.
+     */
     @Nullable
     Version asOf(byte[] key, long timeMs) {
         if (timeMs < horizonMs(header())) {

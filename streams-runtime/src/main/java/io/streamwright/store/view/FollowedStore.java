@@ -15,12 +15,13 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A global store as a worker reads it: each look-up and each iterator sees the last commit at the time of the call.
+ * A read-only view of a global store for a stream thread. Each look-up and each iterator sees the last commit at the
+ * time of the call.
  *
- * <p>Any thread may read committed state, and the writer's uncommitted overlays are not consulted. The storage is closed only after
- * all workers have stopped.
+ * <p>Any thread may read committed state, and the global thread's uncommitted writes are not consulted. The storage is
+ * closed only after all stream threads have stopped.
  *
- * <p>Owner: the first thread that reads; {@link #shut} is called by the thread that closes the storage.
+ * <p>Confined to the first thread that reads; {@link #shut} is called by the thread that closes the storage.
  */
 final class FollowedStore implements StoreBytes {
     private final String name;

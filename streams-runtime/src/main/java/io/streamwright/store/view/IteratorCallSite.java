@@ -4,13 +4,19 @@ import java.util.regex.Pattern;
 
 /** Finds the call site that is opening an iterator, for leak warnings. */
 public final class IteratorCallSite {
-    /** The classes between the user's call and the iterator. */
+    /**
+     * Matches the names of the JDK and library classes whose stack frames are skipped to find the user code that opens
+     * an iterator.
+     */
     private static final Pattern ENGINE = Pattern.compile(
             "java\\..*|io\\.streamwright\\.((store|state|runtime\\.query)\\..*|runtime\\.QueryableApp)");
 
     private IteratorCallSite() {}
 
-    /** Returns class, method and line, as a stack trace shows them. */
+    /**
+     * Returns the class, method and line of the code that is opening a store iterator on this thread, as a stack trace
+     * shows them.
+     */
     public static String find() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.filter(

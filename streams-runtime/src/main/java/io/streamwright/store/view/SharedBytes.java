@@ -12,8 +12,12 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a built-in store inside a custom store, which processors and queries share. The task's thread sees
- * its transaction, and other threads see the last commit.
+ * Gives both processors and interactive queries access to the serialized entries of a built-in store that a custom
+ * store wraps.
+ *
+ * @param transactional the entries including uncommitted writes, which the task's thread uses
+ * @param owner identifies the task's thread
+ * @param view provides the entries as of the last commit, which other threads read
  */
 public record SharedBytes(String name, StoreBytes transactional, Owner owner, TaskView view) implements StoreBytes {
 

@@ -26,11 +26,11 @@ final class StoreView implements StoreBytes, AutoCloseable {
     private final Map<TopicPartition, Long> consumed;
     private final Consumer<StoreView> onRelease;
     private final Set<ViewIterator> iterators = new LinkedHashSet<>();
-    /** True until {@link #close} ends the query. */
+    /** Whether the interactive query that reads this snapshot is still running; {@link #close} clears it. */
     private boolean asking = true;
     /** Whether the snapshot has been closed. */
     private boolean released;
-    /** The task was closed. */
+    /** Whether the store's task was closed, after which reads throw {@code StateStoreMigratedException}. */
     private boolean shut;
 
     /**
@@ -183,7 +183,10 @@ final class StoreView implements StoreBytes, AutoCloseable {
         return 0;
     }
 
-    /** Always returns false, so that readers get the more specific exception of {@link #requireUsable}. */
+    /**
+     * Always returns false, so that a read after the task has closed reaches {@link #requireUsable} and fails with the
+     * more specific {@code StateStoreMigratedException}.
+     */
     @Override
     public boolean isClosed() {
         return false;

@@ -42,7 +42,7 @@ public final class TaskView {
     }
 
     private enum Status {
-        /** The stores have not been compared with their changelogs yet. */
+        /** The task is starting, and does not know yet whether its stores need restoring. */
         OPENING,
         /** Some stores are restoring. */
         BEHIND,
@@ -69,8 +69,8 @@ public final class TaskView {
     }
 
     /**
-     * Changes committed entries under the write lock, as a restore does. The input offsets that queries report stay the
-     * same.
+     * Runs {@code change}, which modifies committed store entries as a restore does, under the write lock so that no
+     * query sees part of it. The input offsets that queries report stay the same.
      */
     public void write(Runnable change) {
         lock.writeLock().lock();
@@ -95,7 +95,10 @@ public final class TaskView {
         });
     }
 
-    /** Sets the committed input offsets that the stores will reflect after {@link #caughtUp}. */
+    /**
+     * Sets the committed input offsets that queries will report as their position once {@link #caughtUp} has marked the
+     * restore as complete.
+     */
     public void catchUpTo(Map<TopicPartition, Long> committed) {
         Map<TopicPartition, Long> next = Map.copyOf(committed);
         write(() -> wanted = next);
@@ -220,7 +223,13 @@ public final class TaskView {
                         Objects.requireNonNull(stores.get(store)).typed().apply(bytes)));
     }
 
-    /** Like {@link #ask}, for the serialized entries. */
+    /**
+     * Runs a query on the serialized entries of a store's last commit, and returns its result with the input offsets
+     * that it reflects.
+     *
+     * @param stale whether to allow a store that is opening or restoring, instead of throwing the exceptions listed at
+     *     {@link #ask}
+     */
     <R extends @Nullable Object> PositionedResult<R> read(String store, boolean stale, Function<StoreBytes, R> query) {
         ViewedStore asked = stores.get(store);
         if (asked == null) {

@@ -56,7 +56,7 @@ public enum KeyForm {
         this.suffixBytes = suffixBytes;
     }
 
-    /** Returns the id persisted in the store header. */
+    /** Returns the number that identifies this key format in a store's persisted metadata. */
     int code() {
         return code;
     }
@@ -66,10 +66,16 @@ public enum KeyForm {
         return suffixBytes;
     }
 
-    /** Returns the time to which retention applies. Also accepts store keys, which have the same suffix. */
+    /**
+     * Returns the window start or session end in a changelog key, which is the time to which retention applies. Also
+     * accepts store keys, which have the same suffix.
+     */
     public abstract long timeOf(byte[] key);
 
-    /** Returns the sequence number that distinguishes duplicates. Also accepts store keys. */
+    /**
+     * Returns the sequence number in a changelog key or store key, which distinguishes entries of the same key and
+     * window in a store that retains duplicates; 0 for sessions.
+     */
     public abstract int sequenceOf(byte[] key);
 
     /** Returns the lowest changelog key with this record key and time. */

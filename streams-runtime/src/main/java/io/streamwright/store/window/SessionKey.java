@@ -21,12 +21,16 @@ public final class SessionKey {
                 .array();
     }
 
-    /** Returns the session end. Also accepts store keys, which have the same suffix. */
+    /**
+     * Returns the session's end timestamp from its changelog key or its local store key, which end in the same bytes.
+     */
     public static long endOf(byte[] sessionKey) {
         return ByteBuffer.wrap(sessionKey).getLong(sessionKey.length - SUFFIX_BYTES);
     }
 
-    /** Returns the start of the session; works on stored keys too. */
+    /**
+     * Returns the session's start timestamp from its changelog key or its local store key, which end in the same bytes.
+     */
     public static long startOf(byte[] sessionKey) {
         return ByteBuffer.wrap(sessionKey).getLong(sessionKey.length - Long.BYTES);
     }

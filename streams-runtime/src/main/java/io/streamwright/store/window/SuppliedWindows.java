@@ -29,11 +29,12 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts a user-supplied window or session store to the {@link WindowLayout.Order#BY_KEY} layout.
+ * Presents a user-supplied window or session store as entries sorted by segment and key, as in a built-in store ({@link
+ * WindowLayout.Order#BY_KEY}).
  *
  * <p>The supplied store expires windows by its own retention. Windows that the engine needs for longer, because an
- * input lags, move to the heap before the write that would expire them. Scans are copied, since the supplied store's
- * order is unknown.
+ * input lags, move to the heap before the write that would expire them. Scan results are copied and sorted, since the
+ * supplied store's order is unknown.
  */
 public abstract class SuppliedWindows implements SuppliedEntries {
 
@@ -102,7 +103,11 @@ public abstract class SuppliedWindows implements SuppliedEntries {
         return CopiedEntries.of(forward ? found : found.descendingMap());
     }
 
-    /** Recovers the key or the segments from the bounds that {@link WindowLayout} computed. */
+    /**
+     * Fetches from the user-supplied store at least the windows between two store keys, either of which is null if
+     * unbounded. The record key and time range to fetch are decoded from these bounds, which {@link WindowLayout}
+     * computed.
+     */
     private NavigableMap<Bytes, byte[]> candidates(@Nullable Bytes start, @Nullable Bytes end) {
         if (start == null || end == null || end.equals(WindowHeader.KEY)) {
             return read(null, 0, Long.MAX_VALUE);

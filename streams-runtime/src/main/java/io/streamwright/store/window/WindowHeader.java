@@ -8,19 +8,21 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata of a window or session store.
+ * The metadata of a window or session store: its key format, and the times that decide which windows have expired.
  *
- * <p>Stored as an unlogged entry, so it is committed, rolled back and recovered together with the windows. A restore
- * recomputes it from the changelog.
+ * <p>It is an entry of the store, so it is committed, rolled back and recovered together with the windows. It is not
+ * written to the changelog; a restore recomputes it.
  *
  * @param observedMs the highest window start or session end written; -1 before the first write
  * @param newestMs the highest timestamp of a write; -1 before the first
  * @param sequence the last sequence number used for duplicates
  * @param segmentIntervalMs the segment length that the store was created with
+ * @param form whether the keys are those of windows or of sessions
  * @param order the entry order that the store was created with
- * @param retainedFromMs the earliest time that is kept beyond the retention, or {@link #NOT_RETAINED}, which is not
- *     stored
- * @param longestMs the length of the longest session written while windows were retained; stored only during that time
+ * @param retainedFromMs the window start or session end from which windows are kept even if the retention period has
+ *     passed, or {@link #NOT_RETAINED}, which is not stored
+ * @param longestMs the length of the longest session written while {@code retainedFromMs} was set; stored only during
+ *     that time
  */
 public record WindowHeader(
         long observedMs,
@@ -31,10 +33,10 @@ public record WindowHeader(
         WindowLayout.Order order,
         long retainedFromMs,
         long longestMs) {
-    /** The retention alone decides when windows expire. */
+    /** The value of {@code retainedFromMs} when no windows are kept beyond the store's retention period. */
     public static final long NOT_RETAINED = Long.MAX_VALUE;
 
-    /** The store key, which sorts after all windows. */
+    /** The reserved key under which a window or session store keeps this metadata. It sorts after all windows. */
     public static final Bytes KEY = Bytes.wrap(new byte[] {(byte) 0xFF});
 
     private static final int SIZE = 3 * Long.BYTES + Integer.BYTES + 2;
@@ -42,15 +44,15 @@ public record WindowHeader(
     private static final List<KeyForm> FORMS = List.of(KeyForm.values());
     private static final List<WindowLayout.Order> ORDERS = List.of(WindowLayout.Order.values());
 
-    /** Returns the header of a new store. */
+    /** Returns the metadata of a window or session store that has never been written to. */
     static WindowHeader fresh(long segmentIntervalMs, KeyForm form, WindowLayout.Order order) {
         return new WindowHeader(NONE_MS, NONE_MS, 0, segmentIntervalMs, form, order, NOT_RETAINED, 0);
     }
 
     /**
-     * Reads a header; null if there is none.
+     * Deserializes the metadata entry of a window or session store; returns null if {@code stored} is null.
      *
-     * @throws StoreInvariantException if it was written by a later version
+     * @throws StoreInvariantException if it was written by a later release of this library
      */
     public static @Nullable WindowHeader of(byte @Nullable [] stored) {
         if (stored == null) {
@@ -68,7 +70,10 @@ public record WindowHeader(
                 stored.length == SIZE ? 0 : bytes.getLong(SIZE + Long.BYTES));
     }
 
-    /** Reads only {@link #retainedFromMs()} of a stored header. */
+    /**
+     * Reads from a store's serialized metadata only the time from which windows are kept beyond the retention period.
+     * Returns {@code NOT_RETAINED} if none is set or {@code stored} is null.
+     */
     public static long retainedFromMs(byte @Nullable [] stored) {
         return stored == null || stored.length == SIZE
                 ? NOT_RETAINED
@@ -85,7 +90,7 @@ public record WindowHeader(
                 + ", and those of " + values + " are known: reset the application, or go back");
     }
 
-    /** Returns the stored bytes. */
+    /** Serializes this metadata as the value of its store entry. */
     public byte[] toBytes() {
         ByteBuffer bytes = ByteBuffer.allocate(retainedFromMs == NOT_RETAINED ? SIZE : SIZE + 2 * Long.BYTES)
                 .putLong(observedMs)
@@ -98,10 +103,11 @@ public record WindowHeader(
     }
 
     /**
-     * Returns the header after a write.
+     * Returns a copy of this store metadata that accounts for a write of a window.
      *
      * @param timeMs the window start or session end
      * @param changedMs the timestamp of the write
+     * @param newSequence the last sequence number used for duplicates
      */
     public WindowHeader after(long timeMs, long changedMs, int newSequence) {
         return new WindowHeader(
@@ -125,14 +131,21 @@ public record WindowHeader(
         return (sequence + 1) & Integer.MAX_VALUE;
     }
 
-    /** Returns this header with another {@link #retainedFromMs()}. */
+    /**
+     * Returns this store metadata, changed to keep the windows from {@code timeMs} on even if their retention period
+     * has passed.
+     */
     public WindowHeader retainingFrom(long timeMs) {
         return timeMs == retainedFromMs
                 ? this
                 : new WindowHeader(observedMs, newestMs, sequence, segmentIntervalMs, form, order, timeMs, longestMs);
     }
 
-    /** Returns this header with a {@link #longestMs()} that covers the window of a changelog key. */
+    /**
+     * Returns this store metadata with the longest session length, {@link #longestMs()}, raised to the length of the
+     * session in the changelog key {@code windowKey}. The length is tracked only while windows are kept beyond the
+     * retention period.
+     */
     public WindowHeader covering(byte[] windowKey) {
         long lengthMs = form == KeyForm.SESSION ? SessionKey.endOf(windowKey) - SessionKey.startOf(windowKey) : 0;
         return retainedFromMs == NOT_RETAINED || lengthMs <= longestMs

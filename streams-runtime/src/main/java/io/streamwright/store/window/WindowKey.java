@@ -22,17 +22,22 @@ public final class WindowKey {
                 .array();
     }
 
-    /** Returns the window start. Also accepts store keys, which have the same suffix. */
+    /**
+     * Returns the window's start timestamp from its changelog key or its local store key, which end in the same bytes.
+     */
     public static long startOf(byte[] windowKey) {
         return ByteBuffer.wrap(windowKey).getLong(windowKey.length - SUFFIX_BYTES);
     }
 
-    /** Returns the sequence number. Also accepts store keys. */
+    /**
+     * Returns the sequence number that distinguishes duplicates of a window, from its changelog key or its local store
+     * key.
+     */
     public static int sequenceOf(byte[] windowKey) {
         return ByteBuffer.wrap(windowKey).getInt(windowKey.length - Integer.BYTES);
     }
 
-    /** Returns the serialized key. */
+    /** Returns the serialized record key from a window's changelog key. */
     public static byte[] keyOf(byte[] windowKey) {
         return Arrays.copyOf(windowKey, windowKey.length - SUFFIX_BYTES);
     }

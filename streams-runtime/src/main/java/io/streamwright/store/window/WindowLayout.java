@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order) {
     private static final byte[] NOTHING = {};
     private static final byte BY_TIME_PART = 0;
-    /** Sorts after the segment's time-ordered part. */
+    /**
+     * The byte after the segment number that marks the key-ordered copy of a window, in a store that holds each window
+     * twice. These copies sort after the segment's time-ordered ones.
+     */
     private static final byte BY_KEY_PART = 1;
 
     /** The sort order of the entries. */
@@ -32,9 +35,12 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         BY_KEY(0, false),
         /** By time, then by key, for fast scans of a time range. */
         BY_TIME(1, false),
-        /** Two copies: one by time and one by key. */
+        /** Each window is stored twice, sorted by time and sorted by key, so that both kinds of scan are fast. */
         BY_TIME_AND_BY_KEY(2, true),
-        /** Two copies: one by session end, session start and key, and one by key. */
+        /**
+         * Each session is stored twice: sorted by session end, session start and key for scans of a time range, and
+         * sorted by key for scans of one key.
+         */
         BY_TIME_AND_START_AND_BY_KEY(3, true);
 
         private final int code;
@@ -45,25 +51,31 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
             this.isTwice = isTwice;
         }
 
-        /** Returns the id persisted in the store header. */
+        /** Returns the number that identifies this sort order in a store's persisted metadata. */
         int code() {
             return code;
         }
     }
 
-    /** Returns the layout recorded in a store's header, or that of the spec if the header is null (a new store). */
+    /**
+     * Returns the key format of a window or session store. Segment length and sort order come from its persisted
+     * metadata, {@code header}, or from {@code spec} if that is null (a new store).
+     */
     public static WindowLayout of(WindowsSpec spec, @Nullable WindowHeader header) {
         return header == null
                 ? new WindowLayout(spec, spec.segmentIntervalMs(), spec.order())
                 : new WindowLayout(spec, header.segmentIntervalMs(), header.order());
     }
 
-    /** Returns the header of a store without windows. */
+    /** Returns the initial metadata for an empty store with this key format. */
     public WindowHeader fresh() {
         return WindowHeader.fresh(segmentIntervalMs, spec.form(), order);
     }
 
-    /** Returns the primary store key for a changelog key. */
+    /**
+     * Converts a window's changelog key to its store key. If the store holds each window twice, this is the key of the
+     * copy sorted by record key.
+     */
     public Bytes stored(byte[] windowKey) {
         long timeMs = spec.form().timeOf(windowKey);
         return order.isTwice
@@ -71,7 +83,10 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
                 : inSegment(segmentOf(timeMs), windowKey);
     }
 
-    /** Visits the store key of each copy of a window, given its changelog key. */
+    /**
+     * Passes to {@code places} each store key of the window with the changelog key {@code windowKey}: two if the store
+     * is sorted both by key and by time, otherwise one.
+     */
     public void forEachPlace(byte[] windowKey, Consumer<Bytes> places) {
         places.accept(stored(windowKey));
         if (order.isTwice) {
@@ -79,7 +94,10 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         }
     }
 
-    /** Returns the store key under which a scan of all keys finds a window. */
+    /**
+     * Converts a window's changelog key to the store key that a scan of all record keys returns. If the store holds
+     * each window twice, this is the key of the copy sorted by time.
+     */
     public Bytes scanned(byte[] windowKey) {
         if (!order.isTwice) {
             return stored(windowKey);
@@ -97,7 +115,10 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         return order == Order.BY_TIME_AND_START_AND_BY_KEY ? 2 * Long.BYTES : Long.BYTES;
     }
 
-    /** Returns the changelog key for a store key; null for the second, time-ordered copy. */
+    /**
+     * Converts a store key to its changelog key. If the store holds each window twice, returns null for the copy sorted
+     * by time, so that the window is logged once.
+     */
     public byte @Nullable [] toChangelog(Bytes stored) {
         byte[] bytes = stored.get();
         return isByTime(bytes) ? null : Arrays.copyOfRange(bytes, prefixBytes(bytes), bytes.length);
@@ -127,7 +148,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
                 == 0;
     }
 
-    /** Returns the time of a stored window. */
+    /** Returns the window start or session end in a store key. */
     public long timeOf(Bytes stored) {
         return spec.form().timeOf(stored.get());
     }
@@ -136,12 +157,18 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         return order == Order.BY_TIME ? timeMs : timeMs / segmentIntervalMs;
     }
 
-    /** Returns the earliest window time that has not expired. */
+    /**
+     * Returns the earliest window start or session end that has not expired, counting windows that the store's
+     * metadata, {@code header}, keeps beyond the retention period.
+     */
     public long firstLiveMs(WindowHeader header) {
         return Math.min(header.retainedFromMs(), retentionStartMs(header));
     }
 
-    /** Returns the earliest time of a window within the retention. */
+    /**
+     * Returns the earliest window start or session end within the retention period, measured back from the latest one
+     * recorded in the store's metadata, {@code header}.
+     */
     public long retentionStartMs(WindowHeader header) {
         return Math.max(0, header.observedMs() - spec.retentionMs() + 1);
     }
@@ -189,12 +216,15 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
         return ranges;
     }
 
-    /** Returns the whole segments of a range of times. */
+    /** Returns the range of store keys that covers every segment overlapping the inclusive time range. */
     public KeyRange segments(long fromMs, long toMs) {
         return new KeyRange(segment(segmentOf(fromMs)), behind(segmentOf(toMs)));
     }
 
-    /** Returns ascending key ranges that cover the windows of one key, and possibly windows of longer keys. */
+    /**
+     * Returns ascending ranges of store keys that cover the windows of {@code key} in an inclusive time range. They may
+     * include windows of other keys, such as those that start with the same bytes.
+     */
     public List<KeyRange> rangesOf(byte[] key, long fromMs, long toMs) {
         if (order == Order.BY_TIME) {
             return ranges(key, key, fromMs, toMs);

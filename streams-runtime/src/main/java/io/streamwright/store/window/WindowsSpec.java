@@ -25,17 +25,20 @@ public record WindowsSpec(
                 order(supplier));
     }
 
-    /** Describes a window store of any supplier. */
+    /** Returns the retention, segment length and sort order of a built-in or user-supplied window store. */
     public static WindowsSpec of(WindowStoreSpec<?, ?> spec) {
         return spec.builtIn().map(WindowsSpec::of).orElseGet(() -> supplied(spec, KeyForm.WINDOW));
     }
 
-    /** Describes a session store of any supplier. */
+    /** Returns the retention, segment length and sort order of a built-in or user-supplied session store. */
     public static WindowsSpec of(SessionStoreSpec<?, ?> spec) {
         return spec.builtIn().map(WindowsSpec::of).orElseGet(() -> supplied(spec, KeyForm.SESSION));
     }
 
-    /** The supplier's own segment interval is not used: in-memory stores report a single millisecond. */
+    /**
+     * Returns the settings of a user-supplied store, with segments of half its retention. The supplier's own segment
+     * interval is not used, because in-memory stores report a single millisecond.
+     */
     private static WindowsSpec supplied(StoreSpec<?> spec, KeyForm form) {
         long retentionMs = spec.retentionMs().orElseThrow();
         return new WindowsSpec(spec.name(), form, retentionMs, Math.max(1, retentionMs / 2), WindowLayout.Order.BY_KEY);

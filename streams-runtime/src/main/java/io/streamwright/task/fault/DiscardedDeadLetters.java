@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wraps exception handlers to discard their dead letters. See {@link RecordHandlers#withoutDeadLetters}. */
+/**
+ * Wraps exception handlers to discard their dead letters, for global and restoring stores, which have no transaction to
+ * write them in. Implements {@link RecordHandlers#withoutDeadLetters}.
+ */
 final class DiscardedDeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DiscardedDeadLetters.class);
 
@@ -29,7 +32,10 @@ final class DiscardedDeadLetters {
                 handlers.classifier());
     }
 
-    /** Returns the application's own handler, given that or a wrapper from {@link #of}. */
+    /**
+     * Returns the application's exception handler inside {@code handler} if that is a wrapper created by {@link #of};
+     * otherwise {@code handler} itself.
+     */
     static Object unwrap(Object handler) {
         if (handler instanceof Deserialization wrapper) {
             return wrapper.delegate();

@@ -14,17 +14,21 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 public final class PoisonSearch {
-    /** This many consecutive aborts are treated as transient. */
+    /** The number of consecutive aborts that are treated as transient, before the search for a poison record starts. */
     private static final int ABORTS_BEFORE_SEARCH = 1;
 
-    /** A writer needs a few attempts to identify rejected output, which then goes to the production handler. */
+    /**
+     * How often a transaction with a single input record may fail with a rejected batch before that record counts as
+     * poison. The producer needs a few attempts to identify the rejected output record, which then goes to the
+     * production exception handler.
+     */
     private static final int REJECTIONS_BEFORE_VERDICT = 8;
 
     private static final long UNLIMITED = Long.MAX_VALUE;
     private static final Logger LOG = LoggerFactory.getLogger(PoisonSearch.class);
 
     private final TaskId task;
-    /** Records taken since the last commit. */
+    /** The number of input records processed since the last completed commit. */
     private long taken;
 
     /** How many of the records in {@link #taken} belong to the committing transaction. */
@@ -48,7 +52,7 @@ public final class PoisonSearch {
         taken++;
     }
 
-    /** Returns whether the transaction is to take no more records. */
+    /** Returns whether the transaction has reached the record limit set to isolate a poison record, and must commit. */
     public boolean isFull() {
         return taken >= limit;
     }
@@ -90,12 +94,15 @@ public final class PoisonSearch {
         return true;
     }
 
-    /** Returns whether another abort would narrow the search, which needs one transaction at a time. */
+    /**
+     * Returns whether a transaction has been rejected since the last commit, or the search for a poison record is under
+     * way. The task must then run one transaction at a time.
+     */
     public boolean isActive() {
         return abortsInARow > 0 || suspects > 0;
     }
 
-    /** The records taken so far are about to commit. */
+    /** Notes that a commit starts, which covers all input records counted so far. */
     public void sealed() {
         sealed = taken;
     }

@@ -20,7 +20,10 @@ public final class RecordFault extends RuntimeException {
         this.deadLetters = List.copyOf(deadLetters);
     }
 
-    /** Returns this fault with the transaction's failure that it led to as its cause. */
+    /**
+     * Returns a copy with the same location and dead letters whose cause is {@code failure}, the fatal transaction
+     * error that this record error led to.
+     */
     public RecordFault escalatedTo(TransactionFailedException failure) {
         return new RecordFault(String.valueOf(failure.getMessage()), where, failure, deadLetters);
     }

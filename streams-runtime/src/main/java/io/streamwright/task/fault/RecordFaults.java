@@ -69,7 +69,10 @@ public final class RecordFaults {
     private int failuresInARow;
     private @Nullable RecordFault fatal;
 
-    /** The last record for which a handler outlasted the transaction timeout. */
+    /**
+     * Describes the last record and processor for which an exception handler took longer than the transaction timeout;
+     * null if none has.
+     */
     private @Nullable String overrunAt;
 
     private boolean overranSinceCommit;
@@ -253,7 +256,11 @@ public final class RecordFaults {
         };
     }
 
-    /** An invalid record that is not dropped becomes an error of the transaction, and its category decides. */
+    /**
+     * Returns the cause with which a task fails when a rejected output record is not dropped. An invalid record or
+     * timestamp is wrapped as a transaction error, so that its error category decides the recovery; any other {@code
+     * refusal} is returned unchanged.
+     */
     private static Exception escalated(KafkaException refusal) {
         return refusal instanceof InvalidRecordException || refusal instanceof InvalidTimestampException
                 ? LogCallFailedException.beforeWriting(refusal)
@@ -329,7 +336,10 @@ public final class RecordFaults {
         }
     }
 
-    /** Returns false while a store is fed outside of a transaction. */
+    /**
+     * Returns whether dead letters can be written. They cannot for a global or restoring store, whose records are
+     * processed outside a transaction.
+     */
     public boolean writesDeadLetters() {
         return !(output instanceof NoOutput);
     }
@@ -339,7 +349,13 @@ public final class RecordFaults {
         write(FaultKind.PROCESSING, at, new StreamsException("the record is late, see late.records.topic"), deadLetter);
     }
 
-    /** A dead letter is never lost: if it cannot be written, the record may not be dropped. */
+    /**
+     * Writes the dead letter of a dropped record into the transaction, or buffers it if the task's output is being
+     * buffered. Fails the task if the write is rejected, so that a dead letter is never lost.
+     *
+     * @param at the dropped record and the node that dropped it
+     * @param error why the record was dropped
+     */
     private void write(FaultKind kind, FaultContext at, Exception error, ProducerRecord<byte[], byte[]> deadLetter) {
         if (held.isHolding()) {
             Header[] headers = HeldOutput.copy(deadLetter.headers().toArray());
@@ -447,7 +463,10 @@ public final class RecordFaults {
         return failuresInARow > 0;
     }
 
-    /** A transaction is committed. A failure in the transaction that overlapped its commit is the first after it. */
+    /**
+     * Resets the count of consecutive record failures after a successful commit. If the next transaction already failed
+     * while that commit was in flight, the count restarts at 1.
+     */
     public void committed() {
         overranSinceCommit = false;
         failuresInARow = fatal == null ? 0 : 1;

@@ -24,7 +24,7 @@ public record RecordHandlers(
         return DiscardedDeadLetters.of(this);
     }
 
-    /** Returns the setting and class of a handler, for messages. */
+    /** Returns the configuration key and class name of the exception handler for a kind of error, for messages. */
     String describe(FaultKind kind) {
         Object handler = switch (kind) {
             case DESERIALIZATION -> deserialization;

@@ -10,15 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Event time in the metadata of a committed offset.
+ * The event-time state that a task saves in the metadata of a committed offset, so that it survives a restart or
+ * rollback.
  *
- * <p>The format is that of Kafka Streams: base64 of a version byte, the partition time, and optionally a count of
- * closings, each with the length of its name, the name and the time. {@link SavedTimes} follow. Kafka Streams and older
- * versions ignore those and do not write them back, so they never go stale.
+ * <p>The format is that of Kafka Streams: base64 of a version byte, the partition time, and optionally the number of
+ * {@code closings}, each with the length of the store name, the name and the time. {@link SavedTimes} follow. Kafka
+ * Streams and older releases of this library ignore those and do not write them back, so they never go stale.
  *
  * @param partitionTime the partition's highest timestamp; {@link #UNKNOWN} if there is none
- * @param closings by store, the time up to which final results were emitted
- * @param saved must not be changed afterwards
+ * @param closings by store, the time up to which final window results were emitted
+ * @param saved further times, such as the due times of punctuations; must not be changed afterwards
  */
 public record CommittedTime(long partitionTime, Map<String, Long> closings, SavedTimes saved) {
     private static final Logger LOG = LoggerFactory.getLogger(CommittedTime.class);
@@ -29,7 +30,7 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
     /** No time is known. */
     public static final long UNKNOWN = -1;
 
-    /** Nothing was committed. */
+    /** The value for a partition without a committed offset, or whose offset metadata is empty or unreadable. */
     public static final CommittedTime NONE = new CommittedTime(UNKNOWN, Map.of());
 
     public CommittedTime {

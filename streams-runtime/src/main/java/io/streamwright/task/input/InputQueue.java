@@ -24,7 +24,10 @@ public final class InputQueue {
     private long bytes;
     private int size;
 
-    /** How many of the next records {@link #lookAhead} has already covered. */
+    /**
+     * The number of records at the front of the queue whose keys {@link #lookAhead} has already returned for
+     * prefetching from the stores.
+     */
     private int lookedAhead;
 
     private @Nullable InputRecord head;
@@ -72,9 +75,10 @@ public final class InputQueue {
     }
 
     /**
-     * Queues fetched records, up to and including the one that reaches a size.
+     * Queues fetched records until their estimated heap size reaches {@code maxBytes}, including the record that
+     * reaches it, and always the first.
      *
-     * @return the offset to fetch next, which is before the end of the records if some were left out
+     * @return the offset to fetch next, which is that of the first record left out, if any
      */
     public long add(FetchedRecords records, long maxBytes) {
         List<LogRecord> all = records.records();
@@ -119,13 +123,17 @@ public final class InputQueue {
     }
 
     /**
-     * Returns whether the last {@link #lookAhead} covered the next record, so that its state was already prefetched.
+     * Returns whether the next record's store entries were already prefetched, because the last {@link #lookAhead}
+     * included that record.
      */
     public boolean hasLookedAhead() {
         return lookedAhead > 0;
     }
 
-    /** Returns the serialized keys of the next records, without null keys. */
+    /**
+     * Returns the serialized, non-null keys of up to {@code maxRecords} records at the front of the queue, so that
+     * their store entries can be prefetched. The records stay queued.
+     */
     public List<byte[]> lookAhead(int maxRecords) {
         lookedAhead = Math.min(size, maxRecords);
         List<byte[]> keys = new ArrayList<>(lookedAhead);

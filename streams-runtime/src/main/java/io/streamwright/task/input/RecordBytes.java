@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap size of serialized records, for the limits of buffers. */
 public final class RecordBytes {
-    /** A record or header object, the headers of its two arrays and the reference to it. */
+    /**
+     * The estimated heap overhead of each record and each record header: the object itself, the JVM headers of its two
+     * arrays and the reference to it.
+     */
     private static final int OVERHEAD_BYTES = 80;
 
     private RecordBytes() {}

@@ -9,10 +9,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Named numbers that a task commits with its offsets: watermarks, operator clocks and due times of punctuations.
+ * Named numbers that a task saves in the metadata of its committed offsets: event-time progress on repartition topics,
+ * each operator's event time and the due times of punctuations.
  *
- * <p>A broker limits offset metadata to 4 kB, so an entry is the 64-bit fingerprint of its name and its value. The names
- * are therefore part of the stored format.
+ * <p>A broker limits offset metadata to 4 kB, so each value is stored with a 64-bit fingerprint instead of its name.
+ * The names are therefore part of the stored format.
  *
  * <p>Confined to the task's thread.
  */
@@ -22,7 +23,10 @@ public final class SavedTimes {
 
     private static final int ENTRY_BYTES = 2 * Long.BYTES;
 
-    /** Sorted, so that equal content has equal bytes. */
+    /**
+     * The saved numbers by the 64-bit fingerprint of their name. Sorted, so that equal content serializes to equal
+     * bytes.
+     */
     private final Map<Long, Long> values = new TreeMap<>();
 
     public long get(String name) {
@@ -50,7 +54,7 @@ public final class SavedTimes {
         return Hashing.farmHashFingerprint64().hashString(name, UTF_8).asLong();
     }
 
-    /** Returns the size of the count and the entries; 0 if there are none. */
+    /** Returns the serialized size of the entries, including their count prefix; 0 if there are none. */
     int sizeBytes() {
         return values.isEmpty() ? 0 : Integer.BYTES + values.size() * ENTRY_BYTES;
     }

@@ -4,9 +4,9 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The operations that a task needs from its worker's reader.
+ * The operations that a task needs from its stream thread's consumer.
  *
- * <p>Owner: the worker.
+ * <p>Confined to that thread.
  */
 public interface TaskInput {
 

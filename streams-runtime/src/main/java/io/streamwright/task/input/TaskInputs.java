@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a task's input queues in step with its worker's reader.
+ * Fills a task's input queues with fetched records, and keeps the consumer's positions consistent with them.
  *
- * <p>If the log no longer has the next offset of a partition, the queued records are processed first. Then the task
- * continues at the source's reset offset and logs the gap, or fails if the source has no reset policy.
+ * <p>If the next offset of a partition is out of range, the queued records are processed first. Then the task continues
+ * at the source's reset offset and logs the gap, or fails if the source has no reset policy.
  *
- * <p>Owner: the worker.
+ * <p>Confined to the task's thread.
  */
 public final class TaskInputs {
     private static final Logger LOG = LoggerFactory.getLogger(TaskInputs.class);
@@ -56,11 +56,12 @@ public final class TaskInputs {
     }
 
     /**
-     * Queues fetched records, at least one. Those beyond the limit are dropped and fetched again later.
+     * Queues fetched records up to the more generous of two byte limits, and at least one. The rest is dropped and
+     * fetched again later.
      *
-     * @param shareBytes the size that the partition's queue may always reach
-     * @param spareBytes the size that may be added regardless of that share
-     * @return the size added
+     * @param shareBytes the total size that the partition's queue may always reach
+     * @param spareBytes the size that may be added even if the queue then exceeds {@code shareBytes}
+     * @return the estimated heap size of the queued records that were added
      */
     public long add(FetchedRecords fetched, long shareBytes, long spareBytes) {
         TopicPartition partition = fetched.partition();

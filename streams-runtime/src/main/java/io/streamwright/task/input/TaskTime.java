@@ -7,7 +7,7 @@ import java.util.TreeMap;
 /**
  * A task's stream time, and the times up to which it has closed windows.
  *
- * <p>Both are transactional: a rewind resets them to their committed values.
+ * <p>Both are transactional: a rollback resets them to their committed values.
  *
  * <p>Confined to the task's thread.
  */
@@ -32,8 +32,9 @@ public final class TaskTime {
     }
 
     /**
-     * Returns stream time, advanced further by records that are ahead of the watermark but taken to be in order. See
-     * {@link io.streamwright.topology.OperatorNotes#inOrderTimeMs}.
+     * Returns the greater of stream time and the highest timestamp of the records presumed to have arrived in order.
+     * The two differ after a repartition, where stream time waits for the slowest upstream task. Backs {@link
+     * io.streamwright.topology.OperatorNotes#inOrderTimeMs}.
      */
     public long inOrderTime() {
         return Math.max(streamTime, inOrderTime);
@@ -43,7 +44,10 @@ public final class TaskTime {
         inOrderTime = Math.max(inOrderTime, timestamp);
     }
 
-    /** Returns the stream time of user code, whose punctuations run just before the task's stream time advances. */
+    /**
+     * Returns the stream time to report to user processors. During a commit their punctuations run just before the
+     * task's stream time advances, so this includes the time passed to the last such punctuation.
+     */
     public long userStreamTime() {
         return Math.max(streamTime, punctuationTime);
     }

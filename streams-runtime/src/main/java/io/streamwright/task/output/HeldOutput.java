@@ -30,7 +30,12 @@ public final class HeldOutput {
         return holding;
     }
 
-    /** Queues a send, which must not share arrays with user code: see {@link #copy(byte[])}. */
+    /**
+     * Queues an action that sends one output record when the buffered output is released.
+     *
+     * @param send must not share arrays with user code, which may reuse them; use {@link #copy(byte[])}
+     * @param retainedBytes the estimated heap size that {@code send} keeps alive
+     */
     public void add(Runnable send, long retainedBytes) {
         sends.add(send);
         bytes += retainedBytes;
@@ -41,7 +46,10 @@ public final class HeldOutput {
         return bytes;
     }
 
-    /** Runs the sends in order. If one throws, the transaction must be aborted. */
+    /**
+     * Stops buffering and sends the buffered output records in order. If a send throws, the transaction must be
+     * aborted.
+     */
     public void release() {
         holding = false;
         bytes = 0;

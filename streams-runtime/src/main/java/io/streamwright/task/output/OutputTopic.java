@@ -51,7 +51,10 @@ final class OutputTopic {
         return partitions[key == null ? nextWithoutKey(count) : KeyPartitioner.partition(key, count)];
     }
 
-    /** Records without a key go to one partition for a while, then to the next, so that batches fill. */
+    /**
+     * Returns the partition, out of {@code count}, for the next record without a key. Such records go to one partition
+     * for a while and then to the next, so that batches fill.
+     */
     private int nextWithoutKey(int count) {
         return ((recordsWithoutKey++ & Integer.MAX_VALUE) / RECORDS_BEFORE_NEXT_PARTITION) % count;
     }

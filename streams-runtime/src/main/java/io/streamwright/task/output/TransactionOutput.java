@@ -114,7 +114,10 @@ public final class TransactionOutput implements Output {
         }
     }
 
-    /** Returns the error if the writer's contract says that the transaction is unaffected; otherwise rethrows it. */
+    /**
+     * Returns the reason for a failed write if only that record was rejected and the transaction can continue: an
+     * unknown topic, or an oversized or invalid record. Otherwise rethrows {@code call}.
+     */
     private KafkaException refusal(String topic, LogCallFailedException call) {
         if (call.failure() instanceof UnknownTopicOrPartitionException unknown) {
             forget(topic);
@@ -135,7 +138,7 @@ public final class TransactionOutput implements Output {
         lastUsed = null;
     }
 
-    /** Appends records to the task's transaction. The arguments are those of the log's writer. */
+    /** Appends serialized output records to the task's open transaction. */
     public interface Appending {
         void append(
                 TopicPartition partition,

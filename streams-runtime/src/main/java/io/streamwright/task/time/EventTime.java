@@ -20,18 +20,25 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Carries event time through one task: from its inputs to the operators' clocks, and on to the repartition topics.
+ * Propagates event time through one task: from its input partitions to its operators, and on to the repartition topics
+ * that it writes.
  *
  * <p>Confined to the task's thread. All of its state commits with the offsets.
  */
 public final class EventTime {
-    /** How often a task with watermarks must check the {@link UpstreamMonitor} for new progress of upstream tasks. */
+    /**
+     * How often a task that depends on the event-time progress of upstream tasks must check the {@link UpstreamMonitor}
+     * for updates.
+     */
     public static final long POLL_INTERVAL_MS = UpstreamMonitor.SAMPLE_INTERVAL_MS / 2;
 
     private static final String STREAM_TIME = "stream-time";
     private static final String PUNCTUATION_OWED = "punctuation-owed";
 
-    /** Limits the commits of a task that gets watermarks but no records. */
+    /**
+     * The minimum time between the commits of a task that has no records to process and commits only to advance event
+     * time. A shorter watermark idle time overrides it.
+     */
     private static final long EMPTY_COMMIT_INTERVAL_MS = 250;
 
     private final TaskId task;
@@ -55,7 +62,7 @@ public final class EventTime {
     private boolean punctuationOwed;
 
     /**
-     * Creates the time of a task, which starts with {@link #rewind}.
+     * Creates the event-time tracking of a task. Call {@link #rewind} to load the committed times before using it.
      *
      * @param sources by input partition, the name of the node that reads it
      */
@@ -80,7 +87,10 @@ public final class EventTime {
                 .forEach(topic -> outputs.put(topic, new OutputProgress(topic)));
     }
 
-    /** Passes the name of each sink whose progress is tracked, with the object that it must report to. */
+    /**
+     * Calls {@code action} for each repartition sink whose event-time progress downstream tasks need, with the sink's
+     * name and the tracker to which it must report the timestamps that it writes.
+     */
     public void forEachSink(BiConsumer<String, OutputProgress> action) {
         outputs.forEach(
                 (topic, output) -> layout.flow(task).sinksOf(topic).forEach(sink -> action.accept(sink, output)));
@@ -131,7 +141,10 @@ public final class EventTime {
         return mayBeThrottled || inputs.needsSamples();
     }
 
-    /** Updates the pending watermarks from the latest known progress of upstream tasks, including newly added tasks. */
+    /**
+     * Picks up how far in event time the upstream tasks, including newly added ones, have written this task's input. It
+     * does not block, and the new times take effect at a later commit.
+     */
     public void poll(long nowMs) {
         if (monitor.layout() != layout) {
             SavedTimes current = new SavedTimes();
@@ -164,8 +177,9 @@ public final class EventTime {
     }
 
     /**
-     * Returns whether input time can advance or offsets have moved. Offsets that moved only past transaction markers
-     * and aborted records need a commit too, or other tasks would take those for unread input.
+     * Returns whether a commit is needed because the event time of an input can advance, or input offsets have moved.
+     * Offsets that moved only past transaction markers and aborted records count too, or other tasks would take those
+     * for unread input.
      */
     private boolean needsCommit() {
         return inputs.canAdvance() || ((!outputs.isEmpty() || inputs.hasWatermarks()) && offsetSum() != savedOffsetSum);
@@ -192,7 +206,10 @@ public final class EventTime {
         }
     }
 
-    /** Returns whether a commit has left stream-time punctuations due, once. */
+    /**
+     * Returns whether the last commit advanced stream time so that a punctuation is due but has not run yet, and clears
+     * that flag.
+     */
     public boolean takeOwedPunctuation() {
         boolean owed = punctuationOwed;
         punctuationOwed = false;
@@ -200,10 +217,11 @@ public final class EventTime {
     }
 
     /**
-     * Advances time for a commit.
+     * Advances the task's event time at the start of a commit as far as its inputs allow, and lets the operators emit
+     * their cached and due results.
      *
-     * @param visitNodes advances each node's clock and flushes its cache, parents first
-     * @param punctuateNode runs one processor's punctuations that are due at a stream time
+     * @param visitNodes advances each node's event time and flushes its cache, parents first
+     * @param punctuateNode runs the named processor's punctuations that are due at a stream time
      * @param isPunctuationDue tells whether a punctuation is due at a stream time
      */
     public void advance(Runnable visitNodes, ObjLongConsumer<String> punctuateNode, LongPredicate isPunctuationDue) {
@@ -253,7 +271,10 @@ public final class EventTime {
         output.advance(inputs.leadMs(feeding), floorMs, inputs.watermarkMs(feeding));
     }
 
-    /** Returns the state to commit with the offset of an input. */
+    /**
+     * Returns the event-time state to save in the committed offset metadata of the partition that {@code queue}
+     * buffers.
+     */
     public SavedTimes save(InputQueue queue) {
         SavedTimes saved = new SavedTimes();
         inputs.save(queues.indexOf(queue), saved);
@@ -268,14 +289,17 @@ public final class EventTime {
         return saved;
     }
 
-    /** Returns whether no more results will follow from the records known at {@link #sampleVersion}. */
+    /**
+     * Returns whether event time has caught up with all records that upstream tasks are known to have written, and no
+     * due result or punctuation is outstanding. {@link #sampleVersion} tells how recent that knowledge is.
+     */
     public boolean isSettled() {
         return !clocks.isPaused() && !punctuationOwed && inputs.isSettled();
     }
 
     /**
-     * Returns the version of the last {@link UpstreamSample} that the task has seen; {@link Long#MAX_VALUE} if it has
-     * no watermarks.
+     * Returns the sequence number of the last reading of upstream tasks' event-time progress ({@link UpstreamSample})
+     * that this task has seen; {@link Long#MAX_VALUE} if its time does not depend on upstream tasks.
      */
     public long sampleVersion() {
         return inputs.hasWatermarks() ? sample.version() : Long.MAX_VALUE;

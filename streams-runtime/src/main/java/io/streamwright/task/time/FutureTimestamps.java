@@ -22,16 +22,23 @@ public final class FutureTimestamps {
     private final long maxAheadMs;
     private final Clock clock;
 
-    /** Timestamps up to this one pass without a look at the clock. */
+    /** The highest record timestamp that is accepted without reading the wall clock again. */
     private long limitMs;
 
-    /** Creates a check that rejects timestamps beyond a distance, or warns once if the distance is negative. */
+    /**
+     * Creates a check that rejects timestamps more than {@code maxAheadMs} ahead of the wall clock. If that is
+     * negative, it rejects none, and warns once about a timestamp more than a day ahead.
+     */
     public FutureTimestamps(long maxAheadMs, Clock clock) {
         this.maxAheadMs = maxAheadMs;
         this.clock = clock;
     }
 
-    /** Returns the error for the processing exception handler; null if the record may be processed. */
+    /**
+     * Checks whether a record's timestamp is too far ahead of the wall clock.
+     *
+     * @return the error for the processing exception handler if it is; null if the record may be processed
+     */
     public @Nullable StreamsException check(TopicPartition partition, long offset, long timestamp) {
         return timestamp <= limitMs ? null : checkAgainstClock(partition, offset, timestamp);
     }

@@ -5,9 +5,11 @@ import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
 
 /**
- * Advances the time of a source partition at the pace of the wall clock while it is caught up and idle.
+ * Advances the event time of a source partition at the pace of the wall clock while it is caught up and idle, so that
+ * windows close without new records.
  *
- * <p>Only the time between samples that show no unread input counts. Downtime and backlogs therefore close no window.
+ * <p>Time counts only while periodic checks of the end offset show no unread input. Downtime and backlogs therefore
+ * close no window.
  *
  * <p>Confined to the task's thread.
  */
@@ -62,7 +64,10 @@ final class IdleAdvance {
         appliedMs = pendingMs;
     }
 
-    /** Returns the partition's time; {@link Long#MAX_VALUE} if it is idle and never had a record. */
+    /**
+     * Returns the event time that the partition has reached, through records or by following the wall clock while idle;
+     * {@link Long#MAX_VALUE} if it is idle and never had a record.
+     */
     long floorMs() {
         long timeMs = Math.max(appliedMs, queue.partitionTime());
         return timeMs == SavedTimes.NONE && isIdle() ? Long.MAX_VALUE : timeMs;

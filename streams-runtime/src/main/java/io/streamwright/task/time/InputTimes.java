@@ -10,7 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the watermarks and idle advances of a task's input partitions, which are addressed by index.
+ * Tracks how far event time has advanced on a task's input partitions, which are addressed by index. Repartition topics
+ * follow their watermark, the time that all upstream tasks have reached, and idle source topics may follow the wall
+ * clock.
  *
  * <p>Confined to the task's thread.
  */
@@ -18,7 +20,10 @@ final class InputTimes {
     private final List<InputQueue> queues;
     private final boolean advancesWhenIdle;
 
-    /** The watermark of each input partition, by index; null where a partition has none. */
+    /**
+     * By index of the input partition, the event time up to which all upstream tasks have written it; null where that
+     * is not tracked.
+     */
     private final @Nullable InputWatermark[] watermarks;
 
     private final @Nullable IdleAdvance[] idleAdvances;
@@ -67,7 +72,12 @@ final class InputTimes {
         return allWatermarks.stream().allMatch(InputWatermark::isSettled);
     }
 
-    /** Returns how far any of the inputs has run ahead of the watermarks among them. */
+    /**
+     * Returns the most by which the partition time of a given input exceeds the event time that the upstream tasks of
+     * those inputs have reached; 0 if none is ahead.
+     *
+     * @param inputs indexes of the task's input partitions
+     */
     long leadMs(int[] inputs) {
         long leadMs = 0;
         for (int held : inputs) {
@@ -83,7 +93,12 @@ final class InputTimes {
         return leadMs;
     }
 
-    /** Returns the lowest watermark of the inputs; {@link Long#MAX_VALUE} if they have none. */
+    /**
+     * Returns the event time up to which upstream tasks have written all the given inputs; {@link Long#MAX_VALUE} if
+     * that is tracked for none of them.
+     *
+     * @param inputs indexes of the task's input partitions
+     */
     long watermarkMs(int[] inputs) {
         long lowestMs = Long.MAX_VALUE;
         for (int input : inputs) {
@@ -93,7 +108,12 @@ final class InputTimes {
         return lowestMs;
     }
 
-    /** Returns the time that all of the inputs have reached, with or without records. */
+    /**
+     * Returns the event time that all the given inputs are known to have reached even if no record arrived, from
+     * upstream tasks' progress or from the wall clock while idle; -1 if it is unknown for one of them.
+     *
+     * @param inputs indexes of the task's input partitions
+     */
     long floorMs(int[] inputs) {
         return Arrays.stream(inputs).mapToLong(this::floorMs).min().orElse(Long.MAX_VALUE);
     }
@@ -107,7 +127,10 @@ final class InputTimes {
         return idle == null ? SavedTimes.NONE : idle.floorMs();
     }
 
-    /** Returns the highest partition time that all watermarks allow. */
+    /**
+     * Returns the stream time that the inputs justify: the highest partition time, capped at the event time that the
+     * slowest upstream task has reached.
+     */
     long streamTimeMs() {
         long highestMs = SavedTimes.NONE;
         for (int input = 0; input < queues.size(); input++) {
@@ -124,7 +147,10 @@ final class InputTimes {
         return !allWatermarks.isEmpty();
     }
 
-    /** Saves the part that is committed with the offset of one input. */
+    /**
+     * Adds the event-time state of the input partition with index {@code input} to {@code saved}, which is committed as
+     * that partition's offset metadata.
+     */
     void save(int input, SavedTimes saved) {
         allWatermarks.forEach(watermark -> watermark.save(input, saved));
         IdleAdvance idle = idleAdvances[input];

@@ -23,14 +23,20 @@ import java.util.stream.IntStream;
  * <p>Confined to the task's thread.
  */
 final class InputWatermark {
-    /** Beyond this size the newest entry is replaced, which only delays it. */
+    /**
+     * The maximum size of the queue of watermarks not yet applied, and of the history of input times. At the limit
+     * entries are replaced or thinned out, which only delays the watermark.
+     */
     private static final int MAX_ENTRIES = 4_096;
 
     private final List<InputQueue> queues;
     private final InputQueue queue;
     private final int index;
 
-    /** By sample time, the highest time known for each input. */
+    /**
+     * The history of the highest event time known for each input partition, keyed by the monotonic time at which
+     * upstream progress was read. It determines the event time that an idle upstream task counts as having reached.
+     */
     private final NavigableMap<Long, long[]> frontiers = new TreeMap<>();
 
     private final Deque<Mark> pending = new ArrayDeque<>();
@@ -39,7 +45,12 @@ final class InputWatermark {
     private long writtenMs = SavedTimes.NONE;
     private boolean neverWritten;
 
-    /** Creates the watermark of the task's input with an index, as it was committed. */
+    /**
+     * Restores the watermark of one input partition from the committed offset metadata, {@code saved}.
+     *
+     * @param queues the queues of all input partitions of the task
+     * @param index the position of this partition in {@code queues}
+     */
     InputWatermark(List<InputQueue> queues, int index, SavedTimes saved) {
         this.queues = queues;
         this.queue = queues.get(index);
@@ -50,7 +61,10 @@ final class InputWatermark {
                 saved.get(floorKey()));
     }
 
-    /** Returns up to which time the records of an input of the task may advance stream time. */
+    /**
+     * Returns the cap that this watermark puts on stream time for records of the task's input partition with index
+     * {@code input}.
+     */
     long limitMs(int input) {
         return applied.limitsMs[input];
     }
@@ -59,7 +73,10 @@ final class InputWatermark {
         return applied.floorMs;
     }
 
-    /** Returns whether the topic has never had a record, and its writers are idle. */
+    /**
+     * Returns whether the repartition topic has never had a record, and the upstream tasks that write it have no unread
+     * input.
+     */
     boolean isUnused() {
         return neverWritten && queue.partitionTime() == SavedTimes.NONE && isSettled();
     }
@@ -134,7 +151,10 @@ final class InputWatermark {
         }
     }
 
-    /** Returns whether the watermark has passed all records known at the last sample. */
+    /**
+     * Returns whether the watermark has reached the timestamps of all records that this task has processed, or that
+     * upstream tasks had written when their progress was last read.
+     */
     boolean isSettled() {
         return pending.isEmpty()
                 && limitMs(index) >= writtenMs
@@ -142,7 +162,10 @@ final class InputWatermark {
                         .allMatch(input -> limitMs(input) >= queues.get(input).partitionTime());
     }
 
-    /** Saves the part that is committed with the offset of one input. */
+    /**
+     * Adds this watermark's state for the input partition with index {@code input} to {@code saved}, which is committed
+     * as that partition's offset metadata.
+     */
     void save(int input, SavedTimes saved) {
         saved.put(limitKey(queues.get(input)), limitMs(input));
         if (input == index) {

@@ -19,11 +19,12 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks event time separately for the operators of a task, which use it to close windows and expire state.
+ * Keeps a separate event time, called a clock, for each operator of a task that closes windows or expires state.
  *
  * <p>Clocks and store expiry stand still while an operator has postponed due results to a later transaction. Otherwise
- * the record that made them due would overtake them and make them late downstream. Records do not advance the clocks
- * during {@link #pass} either, where each clock advances only after the operators upstream have emitted.
+ * the record that made them due would overtake them and make them late downstream. Nor do records advance the clocks
+ * while a commit propagates event time through the topology ({@link #pass}): there each clock advances only after the
+ * operators upstream have emitted.
  *
  * <p>Confined to the task's thread.
  */
@@ -41,18 +42,22 @@ public final class OperatorClocks {
     private boolean inPass;
 
     /**
-     * Whether the current or next {@link #pass} only emits postponed results. No clock advances until all of them are
-     * emitted.
+     * Whether the current or next commit only emits results that operators postponed because too many were due at once.
+     * No operator's event time advances until all of them are emitted.
      */
     private boolean resuming;
 
-    /** Creates clocks that follow the records and never pause, as those of standby and global stores do. */
+    /**
+     * Creates the event-time tracking for the nodes of a sub-topology. Until configured further, time follows the
+     * record timestamps alone and no results are postponed, as standby and global stores need.
+     */
     public OperatorClocks(SubTopology subTopology) {
         subTopology.nodes().forEach(node -> nodes.put(node.name(), new Node(node)));
     }
 
     /**
-     * Sets the check that is called before each due result. If it returns false, the remaining results are postponed.
+     * Sets the check that operators call before emitting each result that event time has made due, such as a closed
+     * window. If {@code takesResult} returns false, the remaining results are postponed to a later transaction.
      */
     public void limitEmissions(BooleanSupplier takesResult) {
         budget = takesResult;
@@ -62,13 +67,19 @@ public final class OperatorClocks {
         return Objects.requireNonNull(nodes.get(name), name);
     }
 
-    /** Returns the time of a clock; {@link OperatorClock#NONE} if no operator has opened it. */
+    /**
+     * Returns the current event time of the operator clock named {@code clock}; {@link OperatorClock#NONE} if no
+     * operator has created it.
+     */
     public long timeMs(String clock) {
         SharedClock found = clocks.get(clock);
         return found == null ? OperatorClock.NONE : found.timeMs;
     }
 
-    /** Returns whether an operator has due results left, or the clocks have yet to catch up after that. */
+    /**
+     * Returns whether event time stands still because an operator has postponed due results to a later transaction. It
+     * stays true until all of them are emitted and one further commit has advanced the clocks.
+     */
     public boolean isPaused() {
         return paused;
     }
@@ -79,7 +90,9 @@ public final class OperatorClocks {
 
     /**
      * Advances event time through the topology during a commit, and runs the due punctuations of user processors.
-     * {@code visitNodes} must call {@link Node#advance} for each node, parents first.
+     *
+     * @param visitNodes must call {@link Node#advance} for each node, parents first
+     * @param punctuateNode runs the due punctuations of the processor with the given name
      */
     void pass(Runnable visitNodes, Consumer<String> punctuateNode) {
         punctuator = punctuateNode;
@@ -102,7 +115,10 @@ public final class OperatorClocks {
         clocks.values().forEach(clock -> clock.save(saved));
     }
 
-    /** Discards the clocks after a rollback. The recreated operators reopen them at their committed times. */
+    /**
+     * Discards the operators' event times after a rollback. The recreated operators continue from the committed times
+     * in {@code saved}.
+     */
     void rewind(SavedTimes saved) {
         committed = saved;
         paused = isPaused(saved);
@@ -123,7 +139,10 @@ public final class OperatorClocks {
 
         private @Nullable LongSupplier inputLead;
 
-        /** A lower bound for the timestamps of future output that is not late; {@link Long#MAX_VALUE} if there is no input. */
+        /**
+         * A lower bound for the timestamps that this node will still forward, late records aside; {@link
+         * Long#MAX_VALUE} if its inputs are idle and never had a record.
+         */
         private long floorMs = OperatorClock.NONE;
 
         private Node(TopologyNode node) {
@@ -137,12 +156,18 @@ public final class OperatorClocks {
                     || processor.work().isBuiltIn();
         }
 
-        /** Returns how much the node must subtract from a timestamp before it counts as stream time. */
+        /**
+         * Returns how far the node's input is ahead of the slowest upstream task in event time. The node subtracts this
+         * from a record's timestamp before advancing its stream time. Returns {@code Long.MAX_VALUE} while records must
+         * not advance time at all.
+         */
         public long leadMs() {
             return paused || inPass ? FROZEN_LEAD_MS : inputLeadMs();
         }
 
-        /** Returns false for a processor of the user. */
+        /**
+         * Returns whether the node is a source, a sink or a built-in DSL operator, as opposed to a user's processor.
+         */
         public boolean isBuiltIn() {
             return builtIn;
         }
@@ -164,8 +189,12 @@ public final class OperatorClocks {
         }
 
         /**
-         * Returns the named event-time clock for this node's operator, creating it on first use. See {@link
+         * Returns the named event-time clock for this node's operator, creating it on first use. Backs {@link
          * io.streamwright.topology.OperatorNotes#clock}.
+         *
+         * @param observedMs the highest timestamp that the operator has seen, according to its store
+         * @param earliestResult maps an event time to the lowest timestamp that the operator may still emit after it
+         * @param listener emits the due results when a commit has advanced the clock
          */
         public OperatorClock open(String name, long observedMs, LongUnaryOperator earliestResult, Runnable listener) {
             SharedClock clock = OperatorClocks.this.clocks.computeIfAbsent(
@@ -178,8 +207,8 @@ public final class OperatorClocks {
         }
 
         /**
-         * Advances the node's clocks and lets its operator emit the results that are due. Does nothing outside {@link
-         * OperatorClocks#pass}.
+         * Advances the node's event time and lets its operator emit the results that are due. Does nothing unless a
+         * commit is propagating event time through the topology ({@link OperatorClocks#pass}).
          */
         public void advance() {
             if (!inPass || paused || parents.isEmpty()) {
@@ -267,7 +296,11 @@ public final class OperatorClocks {
             notes.put(name, value);
         }
 
-        /** The operator's store has the observed time, so only a time that differs from it needs an entry. */
+        /**
+         * Adds this clock's event time and the operator's named values to {@code saved}, which is committed as offset
+         * metadata. The time is omitted if it equals the highest timestamp seen, which the operator's store already
+         * has.
+         */
         void save(SavedTimes saved) {
             if (timeMs != observedMs) {
                 saved.put(key, timeMs);

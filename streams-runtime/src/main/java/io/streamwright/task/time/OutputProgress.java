@@ -3,7 +3,8 @@ package io.streamwright.task.time;
 import io.streamwright.task.input.SavedTimes;
 
 /**
- * How far a task has written one repartition topic, over all its partitions.
+ * Tracks how far in event time a task has written one repartition topic, over all its partitions. The task commits this
+ * with its offsets, for downstream tasks to read.
  *
  * <p>Confined to the task's thread.
  */
@@ -25,7 +26,15 @@ public final class OutputProgress {
         maxTimestamp = Math.max(maxTimestamp, timestamp);
     }
 
-    /** Advances the watermark. All due results must have been written. */
+    /**
+     * Advances the event time up to which the task has completely written the topic. All due results must have been
+     * written.
+     *
+     * @param leadMs how far the task's input is ahead of its slowest upstream task; subtracted from the highest
+     *     timestamp written
+     * @param floorMs the event time that the sinks have reached even without records; {@code Long.MAX_VALUE} is ignored
+     * @param newInputWatermarkMs the event time up to which upstream tasks have written this task's input
+     */
     void advance(long leadMs, long floorMs, long newInputWatermarkMs) {
         watermarkMs = Math.max(watermarkMs, maxTimestamp - leadMs);
         if (floorMs != Long.MAX_VALUE) {
@@ -42,12 +51,18 @@ public final class OutputProgress {
         return maxTimestamp;
     }
 
-    /** Returns the time before which the task writes only records that were out of order at their source. */
+    /**
+     * Returns the event time up to which the task has completely written the topic. Later output has an earlier
+     * timestamp only if it was already out of order in the source topic.
+     */
     long watermarkMs() {
         return watermarkMs;
     }
 
-    /** Returns the watermark that the task had applied; {@link Long#MAX_VALUE} if its input has none. */
+    /**
+     * Returns the event time up to which the task had consumed the output of its own upstream tasks when this progress
+     * was recorded; {@link Long#MAX_VALUE} if that is not tracked for its input.
+     */
     long inputWatermarkMs() {
         return inputWatermarkMs;
     }
@@ -61,7 +76,10 @@ public final class OutputProgress {
         }
     }
 
-    /** Takes over committed progress, and returns whether there was any. */
+    /**
+     * Replaces this progress with the values in {@code saved}, read from committed offset metadata, and returns whether
+     * it had any for this topic.
+     */
     boolean load(SavedTimes saved) {
         records = saved.get(key + "records", 0);
         maxTimestamp = saved.get(key + "max");

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds where event time matters in a sub-topology, and which sources it comes from. Immutable. */
+/**
+ * Describes whether a sub-topology depends on event time, and which source nodes determine the time of each node and of
+ * each repartition topic that it writes. Immutable.
+ */
 final class TimeFlow {
     private final SetMultimap<String, String> sourcesByNode = HashMultimap.create();
     private final SetMultimap<String, String> scopeByNode = HashMultimap.create();
@@ -74,17 +77,26 @@ final class TimeFlow {
         others.forEach(other -> sources.putAll(node, List.copyOf(sources.get(other))));
     }
 
-    /** Returns whether a store expires or buffers by time, or a user's processor may depend on it. */
+    /**
+     * Returns whether the sub-topology depends on event time: it has a store that expires or buffers entries by time,
+     * or a user's processor, which might use stream time.
+     */
     boolean usesTime() {
         return usesTime;
     }
 
-    /** Returns whether state that waits for time cannot spill to disk. */
+    /**
+     * Returns whether the sub-topology has an in-memory store that keeps entries until event time advances, and so
+     * fills the heap while an upstream task lags.
+     */
     boolean buffersInMemory() {
         return buffersInMemory;
     }
 
-    /** Returns the sources that a node waits for: its own, and those of nodes with which it shares an expiring store. */
+    /**
+     * Returns the names of the source nodes whose progress limits the event time of {@code node}: those upstream of it,
+     * and those upstream of nodes with which it shares an expiring store.
+     */
     Set<String> scope(String node) {
         return scopeByNode.get(node);
     }
@@ -99,8 +111,9 @@ final class TimeFlow {
     }
 
     /**
-     * Returns the sources whose records can reach a repartition topic. A foreign-key join makes sub-topologies feed each
-     * other, but this relation has no cycles, because it leaves out edges to earlier nodes.
+     * Returns the names of the source nodes whose records can reach a repartition topic. Edges to earlier nodes are
+     * ignored, so that following this relation never leads to a cycle, although a foreign-key join makes sub-topologies
+     * feed each other.
      */
     Set<String> sourcesOf(String topic) {
         return sinksOf(topic).stream()

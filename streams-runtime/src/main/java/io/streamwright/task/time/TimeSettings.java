@@ -4,11 +4,12 @@ import io.streamwright.StreamsConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings about event time.
+ * The application's event-time settings.
  *
- * @param watermarks whether time behind a repartition follows the slowest upstream task
- * @param idleMs how long an upstream task without input and output holds time back
- * @param idleAdvanceMs after how long an idle source follows the wall clock; negative: never
+ * @param watermarks whether stream time after a repartition follows the slowest upstream task
+ * @param idleMs how long downstream event time waits for an upstream task that has no input and no output
+ * @param idleAdvanceMs how long a source partition must be idle before its event time advances with the wall clock;
+ *     negative: never
  * @param maxAheadMs how far a timestamp may be ahead of the wall clock; negative: no limit
  * @param lateRecordsTopic the dead-letter topic for late records; null if there is none
  */
@@ -28,8 +29,9 @@ public record TimeSettings(
     }
 
     /**
-     * Returns the settings for a test driver, which cannot wait for the idle time. With one partition it emits in the
-     * same order as the driver of Kafka Streams, which a watermark would change.
+     * Returns these settings adapted to {@code TopologyTestDriver}, which cannot wait for idle upstream tasks, so
+     * {@code idleMs} is 0. With one partition, watermarks are disabled unless idle sources follow the wall clock, so
+     * that output has the same order as in the test driver of Kafka Streams.
      */
     public TimeSettings forDriver(boolean hasSeveralPartitions) {
         return new TimeSettings(

@@ -27,12 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the committed progress of upstream tasks for all tasks of an instance.
+ * Periodically reads how far in event time upstream tasks have written the repartition topics, on behalf of all tasks
+ * of an instance.
  *
- * <p>Progress travels in offset metadata, so it commits with the records, reaches every partition, and adds nothing to
- * the repartition topics that Kafka Streams could stumble over. The log is queried only while a task asks for samples.
+ * <p>This progress travels in committed offset metadata, so it commits with the records, reaches every partition, and
+ * adds nothing to the repartition topics that Kafka Streams could not read. The offsets are queried only while a task
+ * asks for the progress.
  *
- * <p>Thread-safe: samples are taken under the monitor's lock and published through volatile fields.
+ * <p>Thread-safe: the progress is read under this object's lock and published through volatile fields.
  */
 public final class UpstreamMonitor {
     static final long SAMPLE_INTERVAL_MS = 100;
@@ -40,12 +42,16 @@ public final class UpstreamMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamMonitor.class);
     private static final long QUIET_SAMPLE_INTERVAL_MS = 500;
 
-    /** The records that all writers of a topic together may be ahead, if its readers buffer them in memory. */
+    /**
+     * The number of records that the tasks writing a repartition topic may together write beyond the event time of the
+     * slowest one. A task that exceeds its share pauses. Applies only if downstream tasks buffer the records in memory.
+     */
     private static final long MAX_RECORDS_AHEAD = 200_000;
 
     /**
-     * The unread offsets of a repartition topic above which its writers pause, if its readers buffer records in memory.
-     * A restarted reader has to buffer them all before its first watermark.
+     * The total consumer lag of a repartition topic above which the tasks that write it pause, if downstream tasks
+     * buffer records in memory. A restarted downstream task has to buffer the whole backlog before its event time first
+     * advances.
      */
     private static final long MAX_BACKLOG = 500_000;
 
@@ -67,10 +73,10 @@ public final class UpstreamMonitor {
     private long changedAtMs;
 
     /**
-     * Creates a monitor.
+     * Creates a monitor of the event-time progress that the application's tasks commit.
      *
      * @param tasks returns all tasks of the application, as the same list until they change
-     * @param background runs the queries; null if the caller takes samples with {@link #refresh}
+     * @param background runs the offset queries; null if the caller runs them itself by calling {@link #refresh}
      */
     public UpstreamMonitor(
             Blueprint topology,
@@ -139,8 +145,10 @@ public final class UpstreamMonitor {
     }
 
     /**
-     * Reads the progress of upstream tasks on the calling thread and returns its version; 0 if no task has ever asked
-     * for it.
+     * Reads the committed event-time progress of upstream tasks on the calling thread.
+     *
+     * @return a sequence number that increases when the progress or the end offsets change; 0, without reading, if no
+     *     task has ever asked for the progress
      */
     public synchronized long refresh() {
         if (!wanted) {

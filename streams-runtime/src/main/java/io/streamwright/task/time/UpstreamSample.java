@@ -7,14 +7,15 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The committed progress of the tasks that write repartition topics.
+ * One reading of the event-time progress that the tasks writing repartition topics have committed.
  *
- * @param timeMs when it was read, by a monotonic clock; greater than that of the previous sample
+ * @param timeMs when it was read, by a monotonic clock; greater than that of the previous reading
  * @param wallClockMs when it was read, since the epoch
  * @param version increases when progress or end offsets change
- * @param endOffsets read after the progress, so they lie beyond every record that the progress covers
- * @param writers by repartition topic
- * @param throttled the tasks that are too far ahead to take input
+ * @param endOffsets the end offsets of the tasks' input partitions, read after the progress so that they lie beyond
+ *     every record that it covers
+ * @param writers by repartition topic, the progress of each task that writes it
+ * @param throttled the tasks that must pause because they are too far ahead of other writers or of their readers
  */
 record UpstreamSample(
         long timeMs,
@@ -23,7 +24,10 @@ record UpstreamSample(
         Map<TopicPartition, Long> endOffsets,
         Map<String, List<WriterState>> writers,
         Set<TaskId> throttled) {
-    /** A sample time before all others. */
+    /**
+     * The placeholder for the time of something that has not happened, such as a task becoming idle. It is less than
+     * every clock reading.
+     */
     static final long NEVER = Long.MIN_VALUE;
 
     static final UpstreamSample NONE = new UpstreamSample(NEVER, NEVER, 0, Map.of(), Map.of(), Set.of());
@@ -33,13 +37,15 @@ record UpstreamSample(
     }
 
     /**
-     * One task's progress on one topic.
+     * How far in event time one upstream task has written one repartition topic.
      *
-     * @param limitMs the time to which it holds readers back
-     * @param watermarkMs the time to which it may advance readers; -1 if it commits no progress
+     * @param limitMs the event time that downstream tasks must not pass unless this task is idle: {@code watermarkMs},
+     *     or {@code inputTimeMs} if it commits no progress
+     * @param watermarkMs the event time up to which its output is complete; -1 if it commits no progress
      * @param maxTimestamp the highest timestamp written
-     * @param caughtUpAtMs the sample time up to which it has processed all source records that could reach it
-     * @param idleAtMs the latest sample time after which it wrote nothing and was caught up for the idle time
+     * @param caughtUpAtMs the monotonic time up to which it has processed all source records that could reach it
+     * @param idleAtMs the latest monotonic time after which it wrote nothing and was caught up for the configured idle
+     *     time
      * @param inputTimeMs the highest timestamp read
      * @param hasRecentInput whether it has read input after {@code idleAtMs}
      */

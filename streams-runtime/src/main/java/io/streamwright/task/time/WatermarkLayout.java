@@ -16,7 +16,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** Decides which repartition topics have watermarks, and lists the tasks that write them. Immutable. */
+/**
+ * Decides which repartition topics have a watermark, which makes their readers' event time wait for the slowest
+ * upstream task, and lists the tasks that write them. Immutable.
+ */
 final class WatermarkLayout {
     private final Map<Integer, TimeFlow> flows = new HashMap<>();
     private final ListMultimap<String, Writer> writers = ArrayListMultimap.create();
@@ -62,7 +65,10 @@ final class WatermarkLayout {
         }
     }
 
-    /** Returns whether records reach the readers' operators in the order of one source task. */
+    /**
+     * Returns whether the records of a repartition topic reach downstream operators in the order in which a single
+     * upstream task read them, so that there is no slower task for event time to wait for.
+     */
     private boolean keepsOrder(String topic) {
         Writer first = writers.get(topic).get(0);
         return writers.get(topic).size() == 1
@@ -81,12 +87,18 @@ final class WatermarkLayout {
         return Objects.requireNonNull(flows.get(task.subtopology()));
     }
 
-    /** Returns whether time matters in a task or downstream of it. */
+    /**
+     * Returns whether a task has an operator that depends on event time, or writes a repartition topic whose event-time
+     * progress is needed downstream.
+     */
     boolean needsTime(TaskId task) {
         return flow(task).usesTime() || !Collections.disjoint(flow(task).outputTopics(), tracked);
     }
 
-    /** Returns the topics whose writers commit their progress, upstream first. Partition counts do not affect them. */
+    /**
+     * Returns the repartition topics for which the writing tasks commit their event-time progress, upstream topics
+     * first. The set does not depend on partition counts.
+     */
     Set<String> trackedTopics() {
         return tracked;
     }

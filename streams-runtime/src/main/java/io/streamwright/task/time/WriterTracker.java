@@ -29,7 +29,10 @@ final class WriterTracker {
     private final long idleMs;
     private final OutputProgress progress;
 
-    /** Record counts by the watermark that they were committed with. */
+    /**
+     * The total number of records that the upstream task had written, by the event time that it committed with them.
+     * Used to estimate how many records it is ahead of slower tasks.
+     */
     private final NavigableMap<Long, Long> recordsByWatermark = new TreeMap<>();
 
     private boolean commitsProgress;
@@ -48,10 +51,11 @@ final class WriterTracker {
     }
 
     /**
-     * Takes in a sample.
+     * Returns the upstream task's event-time progress and idleness, updated from newly read offsets.
      *
-     * @param positions the committed offsets, or else the start offsets
-     * @param upstream the states of the writers of this task's inputs, from the same sample
+     * @param positions the committed offset of each partition, or its start offset if none is committed
+     * @param upstream by repartition topic, the states of the tasks that write this task's inputs, computed from the
+     *     same offsets
      */
     WriterState update(
             long nowMs,
@@ -110,8 +114,11 @@ final class WriterTracker {
     }
 
     /**
-     * Updates the time at which the task was last caught up. A busy task never reaches the current end offsets, so
-     * earlier ones remain its target until it reaches them.
+     * Updates the time at which the upstream task was last caught up with its input. A busy task never reaches the
+     * current end offsets, so it is compared with earlier ones until it reaches those.
+     *
+     * @param newest the current end offsets and event time of its input
+     * @param positions the committed offsets
      */
     private void pursue(Target newest, Map<TopicPartition, OffsetAndMetadata> positions) {
         if (target == null) {
@@ -135,7 +142,10 @@ final class WriterTracker {
                                         >= wanted.endOffsets.getOrDefault(input, Long.MAX_VALUE));
     }
 
-    /** Returns about how many records the task has committed beyond a time. Call it once per sample. */
+    /**
+     * Returns about how many records the upstream task has committed since its output reached the event time {@code
+     * timeMs}. It also records the current count, so call it once after each {@code update}.
+     */
     long recordsAheadOf(long timeMs) {
         if (recordsByWatermark.size() == MAX_HISTORY) {
             recordsByWatermark.pollLastEntry();

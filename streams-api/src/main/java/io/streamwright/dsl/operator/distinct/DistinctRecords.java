@@ -47,7 +47,13 @@ public final class DistinctRecords<K extends @Nullable Object, V extends @Nullab
         this.identities = identities;
     }
 
-    /** Returns the processor supplier. Records for which {@code identities} returns null are dropped. */
+    /**
+     * Returns the processor supplier for {@code KStream.distinct}.
+     *
+     * @param distinctness the deduplication window and the allowed lateness
+     * @param identities extracts the value by which duplicates are detected; records for which it returns null are
+     *     dropped
+     */
     public static <K extends @Nullable Object, V extends @Nullable Object, I> ProcessorSupplier<K, V, K, V> by(
             String storeName,
             Distinctness distinctness,

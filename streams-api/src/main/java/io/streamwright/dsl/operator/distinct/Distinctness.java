@@ -13,7 +13,10 @@ public record Distinctness(long windowMs, long latenessMs) {
         return windowMs + latenessMs + 1;
     }
 
-    /** Returns the bounds with the largest lateness that the retention allows. */
+    /**
+     * Returns deduplication bounds with the window {@code windowMs} that accept records as late as a store retention of
+     * {@code retentionMs} allows.
+     */
     public static Distinctness within(long windowMs, long retentionMs) {
         return new Distinctness(windowMs, retentionMs - windowMs - 1);
     }

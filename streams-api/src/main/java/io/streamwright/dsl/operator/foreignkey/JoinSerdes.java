@@ -8,12 +8,13 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The serdes for the fields of subscriptions and their store keys. A null serde selects the configured default.
+ * The serdes with which a foreign-key join serializes the keys and values that go into its subscriptions. A null serde
+ * selects the configured default.
  *
- * <p>Serializers may register schemas by topic, so each field gets a pseudo-topic: the registration topic plus a
- * suffix.
+ * <p>Serializers may register schemas by topic, so each one is given its own made-up topic name: the subscription topic
+ * plus a suffix.
  *
- * @param registrationTopic the topic name without the application id
+ * @param registrationTopic the name of the subscription topic, without the application id
  * @param primaryKey the left table's key serde
  * @param value the left table's value serde
  * @param foreignKey the right table's key serde
@@ -43,7 +44,10 @@ public record JoinSerdes<K, V, KO>(
         return new Part<>(context.applicationId() + "-" + registrationTopic + suffix, serde);
     }
 
-    /** A serde with its pseudo-topic. Confined to the task's thread. */
+    /**
+     * The serde for one field of a foreign-key subscription, with the made-up topic name that is passed to it to keep
+     * its registered schemas separate. Confined to the task's thread.
+     */
     record Part<T>(String topic, Serde<T> serde) {
 
         byte[] bytes(Headers headers, T data) {

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a response to every subscriber of a right row when that row changes. Ignores tombstones for absent rows, and
- * out-of-order updates of a versioned table (KIP-914).
+ * In a foreign-key join, sends a changed right row's new value to every left row that references it. Ignores tombstones
+ * for absent rows, and out-of-order updates of a versioned table (KIP-914).
  *
  * <p>Confined to the task's thread.
  *

@@ -55,7 +55,10 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     private final SentSubscriptions sent;
     private final Children children;
 
-    /** Dropped responses of this transaction that no matching one has followed, by serialized key. */
+    /**
+     * The stale foreign-key responses dropped in this transaction that no up-to-date response has followed, by
+     * serialized left key. Their rows resend their subscriptions at commit.
+     */
     private final Map<Bytes, Dropped> unresolved = new LinkedHashMap<>();
 
     /** Subscriptions that were resent after a stale response and await their own response, by serialized left key. */
@@ -80,10 +83,10 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     }
 
     /**
-     * Returns the processor supplier.
+     * Returns the supplier of the processor that joins foreign-key subscription responses with the left table's rows.
      *
-     * @param retention retains the windows of a windowed left table
-     * @param sent shared by the processors of the join
+     * @param retention keeps the windows of a windowed left table from expiring while responses may refer to them
+     * @param sent the recently sent subscriptions, shared by the processors of the join
      */
     public static <K, V, KO, VO, VOut>
             ProcessorSupplier<K, SubscriptionResponse<VO>, @Nullable Object, @Nullable Object> with(
@@ -108,7 +111,12 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
             BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey,
             ValueJoiner<V, @Nullable VO, @Nullable VOut> joiner) {}
 
-    /** The names of the child nodes: the result table, and the sink for renewed subscriptions. */
+    /**
+     * The names of the two nodes that the processor forwards to.
+     *
+     * @param results the node of the join's result table
+     * @param subscriptions the sink of the subscription topic, for subscriptions resent after a stale response
+     */
     public record Children(String results, String subscriptions) {}
 
     @Override
@@ -156,7 +164,10 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         return renewal != null && Objects.equals(renewal.hash, record.value().rowHash()) ? renewals.remove(key) : null;
     }
 
-    /** Returns whether the row still refers to the right row that it renewed its subscription to. */
+    /**
+     * Returns whether the left row's current {@code value} has the same foreign key as the resent subscription {@code
+     * renewal}; false if that is null.
+     */
     private boolean isCurrent(@Nullable Renewal renewal, Record<K, ?> record, @Nullable V value) {
         return renewal != null
                 && Objects.equals(renewal.foreignKey, asking().foreignKeyBytes(record.headers(), record.key(), value));
@@ -233,7 +244,10 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
                         children.results());
     }
 
-    /** Returns the larger timestamp. That of a suppressed table's row may be unknown (-1). */
+    /**
+     * Returns the timestamp of a join result: the larger of the response's and the left row's. The timestamp of a
+     * suppressed table's row may be unknown (-1).
+     */
     private static long later(Record<?, ?> response, @Nullable ValueAndTimestamp<?> row) {
         return row == null ? response.timestamp() : Math.max(response.timestamp(), row.timestamp());
     }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link ResponseSerializer} writes.
+ * Deserializes the subscription responses of a foreign-key join, in the format of {@link ResponseSerializer}.
  *
  * <p>Confined to the task's thread.
  *

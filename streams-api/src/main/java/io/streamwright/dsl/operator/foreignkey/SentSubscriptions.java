@@ -24,12 +24,19 @@ public final class SentSubscriptions {
     private final String leftStore;
     private final Map<StateStore, Recent> byTask = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** Starts empty, for the join of a left table. */
+    /**
+     * Creates an empty cache of one foreign-key join's sent subscriptions.
+     *
+     * @param left the join's left table, whose store instance identifies each task
+     */
     public SentSubscriptions(TableLookup<?, ?> left) {
         this.leftStore = left.stores().iterator().next();
     }
 
-    /** Returns a task's subscriptions, emptied because an abort may have undone them. */
+    /**
+     * Clears and returns the calling task's cache of recently sent subscriptions. It is cleared because an aborted
+     * transaction may have undone them.
+     */
     Recent reset(ProcessingContext context) {
         Recent recent = byTask.computeIfAbsent(TableStores.upstream(context, leftStore), any -> new Recent());
         Arrays.fill(recent.slots, null);

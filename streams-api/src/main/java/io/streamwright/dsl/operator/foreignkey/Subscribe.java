@@ -48,11 +48,11 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
     }
 
     /**
-     * Returns the processor supplier.
+     * Returns the supplier of the processor that turns the left table's updates into foreign-key subscriptions.
      *
      * @param foreignKey extracts the foreign key, which may be null
      * @param keepsUnmatched whether this is a left join
-     * @param sent shared by the processors of the join
+     * @param sent the recently sent subscriptions, shared by the processors of the join
      */
     public static <K, V, KO> ProcessorSupplier<K, Change<V>, @Nullable KO, Subscription> by(
             BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey,

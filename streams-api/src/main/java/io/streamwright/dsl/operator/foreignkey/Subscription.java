@@ -16,7 +16,10 @@ public record Subscription(
         Bytes primaryKey,
         @Nullable Integer partition) {
 
-    /** The request types, with their wire codes. */
+    /**
+     * The action that a foreign-key subscription requests from the right table's task, with its code in the serialized
+     * format.
+     */
     enum Request {
         /** Unsubscribe without a response. */
         LEAVE(0),
@@ -37,7 +40,7 @@ public record Subscription(
             return number;
         }
 
-        /** Returns whether the subscription ends. */
+        /** Returns whether this request unsubscribes the left row from the right row. */
         boolean leaves() {
             return this == LEAVE || this == LEAVE_AND_CLEAR;
         }

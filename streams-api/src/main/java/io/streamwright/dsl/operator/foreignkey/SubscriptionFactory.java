@@ -8,7 +8,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates subscriptions for left rows.
+ * Creates the messages with which the left rows of a foreign-key join subscribe to the right rows that they reference.
  *
  * <p>Confined to the task's thread.
  *
@@ -41,20 +41,30 @@ final class SubscriptionFactory<K, V, KO> {
         return value == null ? null : foreignKey.apply(key, value);
     }
 
-    /** Returns the hash of a row; null if there is none. */
+    /**
+     * Returns the hash of a left row's serialized value, used to detect stale responses; null if {@code value} is null.
+     */
     @Nullable
     RowHash hash(Headers headers, @Nullable V value) {
         return value == null ? null : RowHash.of(values.bytes(headers, value));
     }
 
-    /** Returns a subscription, which the caller must send. */
+    /**
+     * Creates a foreign-key subscription for a left row and remembers it as the row's latest, so the caller must send
+     * it.
+     *
+     * @param request whether to subscribe or unsubscribe, and whether a response is wanted
+     */
     Subscription subscription(Headers headers, K key, @Nullable V value, Request request) {
         Subscription subscription = new Subscription(hash(headers, value), request, keyBytes(headers, key), partition);
         sent.add(subscription);
         return subscription;
     }
 
-    /** Returns whether a left row's latest known subscription has a value hash other than {@code hash}. */
+    /**
+     * Returns whether the left row with the serialized {@code key} is known to have subscribed again with another
+     * value, so that a response carrying the value hash {@code hash} is stale.
+     */
     boolean isSuperseded(Bytes key, @Nullable RowHash hash) {
         return sent.isSuperseded(key, hash);
     }
@@ -67,7 +77,7 @@ final class SubscriptionFactory<K, V, KO> {
         return primaryKeys.read(headers, serialized.get());
     }
 
-    /** Returns the serialized {@link #foreignKey}. */
+    /** Extracts and serializes a left row's foreign key; returns null if {@code value} or the foreign key is null. */
     @Nullable
     Bytes foreignKeyBytes(Headers headers, K key, @Nullable V value) {
         KO referred = foreignKey(key, value);

@@ -18,7 +18,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record GracePeriod(String store, long graceMs) {
 
-    /** Opens the buffer of a task. The listener is called when records may have become due without a new one. */
+    /**
+     * Opens the task's buffer of stream records that wait for the join's grace period.
+     *
+     * @param listener joins the records that are due; called when stream time advances without a record, or after a
+     *     commit interrupted joining
+     */
     <K extends @Nullable Object, V> Waiting<K, V> open(ProcessorContext<?, ?> context, Runnable listener) {
         RecordBuffer<K, V> buffer = context.getStateStore(store);
         return new Waiting<>(
@@ -27,7 +32,10 @@ public record GracePeriod(String store, long graceMs) {
                 graceMs);
     }
 
-    /** The buffered records of a task. Confined to the task's thread. */
+    /**
+     * The stream records that one task buffers until the grace period of a stream-table join has elapsed. Confined to
+     * the task's thread.
+     */
     static final class Waiting<K extends @Nullable Object, V> {
         private final RecordBuffer<K, V> buffer;
         private final OperatorClock clock;

@@ -34,7 +34,10 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
     private final String keyStore;
     private final Processor<Object, Change<Object>, Object, Change<Object>> results;
 
-    /** By serialized key, because keys need not implement {@code equals}. */
+    /**
+     * The updates received from both join sides and not yet joined. Indexed by serialized key, because keys need not
+     * implement {@code equals}.
+     */
     private final Map<Object, Sides> collected = new LinkedHashMap<>();
 
     private JoinSharedTable(JoinTables.Rule rule, String keyStore, TableRole role) {
@@ -43,7 +46,12 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
         this.results = MergeResults.<Object, Object>in(role).get();
     }
 
-    /** Returns the operator that takes the place of {@link MergeResults}. */
+    /**
+     * Returns the operator that produces the result table of a join whose sides derive from the same table. Other table
+     * joins use {@link MergeResults}.
+     *
+     * @param left the left table, whose store is used to serialize keys
+     */
     public static TableOperation of(JoinTables.Rule rule, TableLookup<?, ?> left) {
         return role -> supplier(rule, left.rowStore(), role);
     }
@@ -79,8 +87,10 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
     }
 
     /**
-     * Emits the join result of one collected key and schedules a call for the next. A failure that the exception
-     * handler skips thus loses only that key's result.
+     * Joins the buffered updates of one key, emits the result and schedules a call for the next key. A failure that the
+     * exception handler skips thus loses only that key's result.
+     *
+     * @param signal the marker record that this processor receives once both sides have delivered their updates
      */
     private void emitNextCollected(Record<Object, Object> signal) {
         Iterator<Sides> keys = collected.values().iterator();
@@ -106,7 +116,7 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
         ((EmitOnCommit) results).emitPending();
     }
 
-    /** An update, with the side that received it. */
+    /** A table update that has yet to be joined, with the left or right join processor that received it. */
     record SideUpdate(JoinTables side, Record<Object, Change<Object>> record) {
         SideUpdate after(@Nullable SideUpdate earlier) {
             return earlier == null
@@ -119,7 +129,10 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
         }
     }
 
-    /** The net updates of one key. */
+    /**
+     * The left and right updates of one key that wait to be joined. Several updates of one side are merged into one
+     * change.
+     */
     private static final class Sides {
         private @Nullable SideUpdate left;
         private @Nullable SideUpdate right;

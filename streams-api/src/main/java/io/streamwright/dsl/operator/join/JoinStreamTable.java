@@ -37,7 +37,7 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
     private final WindowRetention retention;
     private final Optional<GracePeriod> grace;
     private TableLookup.@Nullable Rows<K, VTable> rows;
-    /** Null if there is no grace period. */
+    /** The stream records buffered until their grace period has elapsed; null if the join has no grace period. */
     private GracePeriod.@Nullable Waiting<K, V> waiting;
 
     private JoinStreamTable(
@@ -54,10 +54,10 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
     }
 
     /**
-     * Returns the processor supplier.
+     * Returns the processor supplier for a stream-table join.
      *
      * @param keepsUnmatched whether this is a left join
-     * @param retention retains the windows of a windowed table
+     * @param retention keeps the windows of a windowed table from expiring while the stream may refer to them
      */
     public static <K extends @Nullable Object, V, VTable, VOut extends @Nullable Object>
             ProcessorSupplier<K, @Nullable V, K, VOut> with(

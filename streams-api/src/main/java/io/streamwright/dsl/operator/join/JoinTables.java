@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One side of a table join: joins each update of its table with the row of the other.
+ * One side of a table-table join: joins each update of its table with the other table's row for the same key.
  *
- * <p>An update of an older version has no result (KIP-914). A result has the larger of both timestamps and the headers of the update.
- * If the sides share a table, updates go to {@link JoinSharedTable} instead.
+ * <p>An out-of-order update of a versioned table has no result (KIP-914). A result has the larger of both timestamps
+ * and the headers of the update. If both sides derive from the same table, updates are forwarded to {@link
+ * JoinSharedTable}, which joins them.
  *
  * <p>Confined to the task's thread.
  */

@@ -28,9 +28,11 @@ public final class TableLookup<K extends @Nullable Object, V> {
         /** The last written value, so that a stream record sees all table updates that preceded it. */
         NEWEST,
         /**
-         * The last forwarded value, for table-table joins. If both tables have a cached update, the first one forwarded
-         * joins with the other's old row, and the second replaces that result. With the newest values, two deletions
-         * would leave the result in place, and old values would refer to results that were never emitted.
+         * Lookups return the value last forwarded downstream, ignoring cached updates. Used by table-table joins.
+         *
+         * <p>If both tables have a cached update, the first one forwarded joins with the other's old row, and the
+         * second replaces that result. With the newest values, two deletions would leave the result in place, and old
+         * values would refer to results that were never emitted.
          */
         FORWARDED
     }
@@ -42,7 +44,10 @@ public final class TableLookup<K extends @Nullable Object, V> {
         @Nullable
         ValueAndTimestamp<V> find(K key);
 
-        /** Returns a row as it was at a time, in ms since the epoch, if the table is versioned; else as {@link #find} does. */
+        /**
+         * Returns the row for {@code key} as of {@code asOfMs} (epoch milliseconds) if the table is versioned, and
+         * otherwise the current row; null if there is none.
+         */
         default @Nullable ValueAndTimestamp<V> findAsOf(K key, long asOfMs) {
             return find(key);
         }
@@ -59,7 +64,10 @@ public final class TableLookup<K extends @Nullable Object, V> {
         }
     }
 
-    /** A derived view that closes its underlying views. */
+    /**
+     * A table view built on other views: {@code finding} looks up rows, and {@code closing} closes the underlying
+     * views.
+     */
     private record Derived<K extends @Nullable Object, V>(Rows<K, V> finding, Runnable closing) implements Rows<K, V> {
         @Override
         public @Nullable ValueAndTimestamp<V> find(K key) {
@@ -76,7 +84,10 @@ public final class TableLookup<K extends @Nullable Object, V> {
         Rows<K, V> open(ProcessorContext<?, ?> context, Moment moment);
     }
 
-    /** The timestamp of a suppressed row's last forwarded value, which the buffer does not keep. */
+    /**
+     * The placeholder timestamp for a suppressed row's last emitted value, whose real timestamp the suppression buffer
+     * does not keep.
+     */
     private static final long UNKNOWN_MS = -1;
 
     private final Set<String> stores;
@@ -88,10 +99,11 @@ public final class TableLookup<K extends @Nullable Object, V> {
     }
 
     /**
-     * Returns the lookup for a materialized table.
+     * Returns a lookup that reads a materialized table's rows from its store.
      *
-     * @param timeToLiveMs the rows' time to live, if any. Streams do not see expired rows; other tables see them until
-     *     the tombstone is forwarded
+     * @param unforwarded the registry of cached updates, used to find the last forwarded value of a row
+     * @param timeToLiveMs the rows' time to live, if any. Stream-table joins do not find expired rows; table joins find
+     *     them until the tombstone is forwarded
      */
     public static <K extends @Nullable Object, V> TableLookup<K, V> in(
             String storeName, UnforwardedUpdates unforwarded, OptionalLong timeToLiveMs) {
@@ -136,7 +148,12 @@ public final class TableLookup<K extends @Nullable Object, V> {
         return all;
     }
 
-    /** Returns the lookup for a suppression of this table, given the name of its buffer. */
+    /**
+     * Returns the lookup for the result of {@code suppress} on this table. For a key with a buffered update, it finds
+     * the last emitted value.
+     *
+     * @param buffer the store name of the suppression buffer
+     */
     public TableLookup<K, V> unforwardedIn(String buffer) {
         return new TableLookup<>(union(stores, Set.of(buffer)), (context, moment) -> {
             TimeOrderedBuffer<K, V> waiting = context.getStateStore(buffer);
@@ -222,12 +239,19 @@ public final class TableLookup<K extends @Nullable Object, V> {
         return stores;
     }
 
-    /** Returns a store that holds rows under this table's keys. Derived look-ups add their own stores after it. */
+    /**
+     * Returns the name of a store that has the same keys as this table: its own, or an upstream table's if it is not
+     * materialized.
+     */
     String rowStore() {
         return stores.iterator().next();
     }
 
-    /** Opens a view for a processor, which must be connected to {@link #stores()}. */
+    /**
+     * Opens a read-only view of the table for a processor, which must be connected to {@link #stores()}.
+     *
+     * @param moment whether the view returns the last written or the last forwarded value while an update is cached
+     */
     public Rows<K, V> open(ProcessorContext<?, ?> context, Moment moment) {
         return opening.open(context, moment);
     }

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps the windows that a join looks up for as long as its input can refer to them. No fixed retention does that: the input may lag
- * by any amount, and the record that releases a final result also expires its window.
+ * Keeps the windows that a join looks up from expiring while the join's input can still refer to them. No fixed
+ * retention is enough: the input may lag by any amount, and the record that triggers a final result also expires its
+ * window.
  *
- * @param holder the name of the joining node
- * @param lookedUp the aggregations whose stores it reads
- * @param input the origin of its input; empty if that can refer to any window at any time
+ * @param holder the name of the join node
+ * @param lookedUp the windowed aggregations whose stores the join reads
+ * @param input the aggregations and suppressions that produce the join's input; empty if the input can refer to any
+ *     window at any time
  */
 public record WindowRetention(String holder, List<WindowedTable> lookedUp, Optional<UpstreamWindows> input) {
     public WindowRetention {

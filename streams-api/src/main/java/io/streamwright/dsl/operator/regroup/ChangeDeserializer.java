@@ -11,8 +11,9 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deserializes the format of {@link ChangeSerializer}. Also accepts the Kafka Streams variant with flags 3 to 5, in
- * which an "is latest" byte precedes the flag (KIP-914).
+ * Deserializes the old and new values that {@link ChangeSerializer} writes to the repartition topic of {@code
+ * KTable.groupBy}. Also accepts the Kafka Streams variant with flags 3 to 5, in which an "is latest" byte precedes the
+ * flag (KIP-914).
  *
  * <p>Confined to the task's thread.
  */

@@ -63,7 +63,10 @@ public final class RegroupTable<K, V, KOut, VOut> extends ContextualProcessor<K,
         context().forward(new Record<>(group, change, cause.timestamp(), cause.headers()));
     }
 
-    /** Returns group and value of a row; null if it is in no group. */
+    /**
+     * Applies the {@code groupBy} selector to a row and returns the new key and value. Returns null if {@code value},
+     * the selector's result or either part of it is null.
+     */
     private @Nullable KeyValue<KOut, VOut> selected(K key, @Nullable V value) {
         if (value == null) {
             return null;

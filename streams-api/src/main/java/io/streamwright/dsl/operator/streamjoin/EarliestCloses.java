@@ -6,9 +6,11 @@ import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
- * Remembers, for each store of unmatched records, a lower bound on the time at which their windows close. Both sides of a join share it.
+ * Remembers the earliest stream time at which an unmatched record of a left or outer stream-stream join may become due,
+ * so that the store of those records is not scanned sooner. Both sides of a join share it.
  *
- * <p>Thread-safe: a synchronized map. Each bound belongs to the worker of its store's task, and vanishes with the store.
+ * <p>Thread-safe: a synchronized map with one lower bound per store. Each bound is confined to the thread of its
+ * store's task, and is garbage-collected with the store.
  */
 final class EarliestCloses {
     private final Map<StateStore, EarliestClose> byStore = Collections.synchronizedMap(new WeakHashMap<>());
@@ -17,11 +19,14 @@ final class EarliestCloses {
         return byStore.computeIfAbsent(store, any -> new EarliestClose());
     }
 
-    /** A lower bound for the close times of one store's unmatched records. Confined to the task's thread. */
+    /**
+     * A lower bound for the stream times at which the join windows of one task's unmatched records close. Confined to
+     * the task's thread.
+     */
     static final class EarliestClose {
         private long closeMs = Long.MIN_VALUE;
 
-        /** Returns whether a window may have closed. */
+        /** Returns whether the join window of any unmatched record may have closed before {@code streamTimeMs}. */
         boolean isBefore(long streamTimeMs) {
             return closeMs < streamTimeMs;
         }
@@ -30,7 +35,10 @@ final class EarliestCloses {
             return closeMs;
         }
 
-        /** Lowers the bound to cover a new unmatched record. */
+        /**
+         * Lowers the earliest close time, if necessary, for a new unmatched record whose join window closes at {@code
+         * newCloseMs}.
+         */
         void lower(long newCloseMs) {
             closeMs = Math.min(closeMs, newCloseMs);
         }
@@ -39,7 +47,10 @@ final class EarliestCloses {
             closeMs = newCloseMs;
         }
 
-        /** Resets the bound to unknown, as is needed after an abort. */
+        /**
+         * Resets the earliest close time to unknown, so that the next check scans the unmatched records. Needed after
+         * an aborted transaction.
+         */
         void forget() {
             closeMs = Long.MIN_VALUE;
         }

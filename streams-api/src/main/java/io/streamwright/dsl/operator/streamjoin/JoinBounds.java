@@ -23,7 +23,10 @@ public record JoinBounds(JoinType type, JoinWindows windows) {
         return LongMath.saturatedAdd(toMs(side, timestamp), windows.gracePeriodMs());
     }
 
-    /** Returns the earliest time of a side's records whose windows are open. */
+    /**
+     * Returns the lowest timestamp for which a record on {@code side} still has an open join window at {@code
+     * streamTimeMs}.
+     */
     long firstOpenMs(JoinSide side, long streamTimeMs) {
         long endMs = LongMath.saturatedSubtract(streamTimeMs, windows.gracePeriodMs());
         return LongMath.saturatedSubtract(endMs, side == JoinSide.LEFT ? windows.afterMs : windows.beforeMs);

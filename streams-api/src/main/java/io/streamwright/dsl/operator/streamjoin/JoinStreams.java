@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins each record of one stream with those of the other that are there already: one side of a join.
+ * One side of a stream-stream join: joins each record with the matching records in the other side's window store.
  *
- * <p>Stream time is the highest timestamp in both stores, so dropped records do not advance it and it survives a restart. A record
- * first emits the unmatched results of the windows that it closes. Then it is paired with every stored partner, as in an inner join,
- * even one whose unmatched result was emitted already.
+ * <p>Stream time is the highest timestamp in both stores, so dropped records do not advance it and it survives a
+ * restart. A record first emits the unmatched results of the windows that it closes. Then it is joined with every
+ * stored match, as in an inner join, even one whose unmatched result was emitted already.
  *
  * <p>Confined to the task's thread.
  *

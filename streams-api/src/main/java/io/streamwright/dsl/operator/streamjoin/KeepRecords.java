@@ -9,7 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one side's records to its window store, and forwards them to the join processor.
+ * Writes the records of one side of a stream-stream join to that side's window store, and forwards them to the join
+ * processor.
  *
  * <p>Confined to the task's thread.
  */
@@ -21,7 +22,10 @@ public final class KeepRecords<K, V> extends ContextualProcessor<@Nullable K, @N
         this.storeName = storeName;
     }
 
-    /** Returns the processor supplier. The named window store must retain duplicates. */
+    /**
+     * Returns the supplier of the processor that writes one join side's records to the window store {@code storeName},
+     * which must retain duplicates.
+     */
     public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, @Nullable K, Kept<V>> in(String storeName) {
         return () -> new KeepRecords<>(storeName);
     }

@@ -34,7 +34,7 @@ interface KeptRecords<K, V> {
 
     WindowStore<K, ?> store();
 
-    /** Stores values only. */
+    /** The window store of one side of a stream-stream join, when it keeps values without record headers. */
     record Plain<K, V>(WindowStore<K, V> store) implements KeptRecords<K, V> {
         @Override
         public void keep(K key, Record<?, ? extends @Nullable V> record) {
@@ -47,7 +47,10 @@ interface KeptRecords<K, V> {
         }
     }
 
-    /** Stores values with timestamps and headers. */
+    /**
+     * The window store of one side of a stream-stream join, when it keeps each value with its timestamp and record
+     * headers.
+     */
     record WithHeaders<K, V>(TimestampedWindowStoreWithHeaders<K, V> store) implements KeptRecords<K, V> {
         @Override
         public void keep(K key, Record<?, ? extends @Nullable V> record) {

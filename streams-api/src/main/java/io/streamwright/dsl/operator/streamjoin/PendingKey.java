@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * The store key of unmatched records, in the Kafka Streams format: an 8-byte big-endian timestamp, a side byte (1 for
- * left, 0 for right) and the serialized record key.
+ * The store key under which a left or outer stream-stream join keeps records that have no match yet. It has the Kafka
+ * Streams format: an 8-byte big-endian timestamp, a side byte (1 for left, 0 for right) and the serialized record key.
  */
 record PendingKey(long timestamp, JoinSide side, byte[] key) {
     private static final int PREFIX_BYTES = Long.BYTES + 1;

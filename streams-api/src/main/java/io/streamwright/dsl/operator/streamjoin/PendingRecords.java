@@ -12,13 +12,13 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a join that have no match yet, until one comes or their window closes.
+ * Buffers the unmatched records of a left or outer stream-stream join until a match arrives or their window closes.
  *
  * <p>Confined to the task's thread.
  *
  * @param <K> the keys
- * @param <V1> the values of this stream
- * @param <V2> the values of the other stream
+ * @param <V1> the values of the left stream
+ * @param <V2> the values of the right stream
  */
 final class PendingRecords<K, V1, V2> {
 

@@ -7,8 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The list of unmatched values under one store key, in the Kafka Streams format: the byte 1 (variable-size entries), a
- * 4-byte count, and per entry a 4-byte length, a side byte (1 for left, 0 for right) and the serialized value.
+ * Encodes the values of a stream-stream join's unmatched records that share a timestamp, side and key as one store
+ * value.
+ *
+ * <p>The format is that of Kafka Streams: the byte 1 (variable-size entries), a 4-byte count, and per entry a 4-byte
+ * length, a side byte (1 for left, 0 for right) and the serialized value.
  */
 final class PendingValues {
     private static final byte PARTS_OF_ANY_LENGTH = 1;
@@ -30,7 +33,7 @@ final class PendingValues {
         return after;
     }
 
-    /** Returns the serialized values, in the order in which they came. */
+    /** Splits a stored list of unmatched join records into their serialized values, in arrival order. */
     static List<byte[]> in(byte[] stored) {
         ByteBuffer bytes = ByteBuffer.wrap(stored);
         bytes.position(HEADER_BYTES);

@@ -8,15 +8,20 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides when windows are final where updates can overtake each other: behind a join, or behind another suppression. There a newer
- * timestamp does not prove that older windows are complete, so each upstream aggregation has to close a window first.
+ * Decides which windows {@code suppress} may emit as final when it is downstream of a join or another suppression.
+ * Updates can be reordered there, so a newer timestamp does not prove that older windows are complete: every upstream
+ * aggregation must have closed a window first.
  *
- * <p>An idle aggregation is not waited for, or a rare input would stall all results. Its later updates to emitted windows are late.
+ * <p>An idle aggregation is not waited for, or a low-traffic input would stall all results. Its later updates to
+ * emitted windows are dropped as late.
  *
  * <p>Confined to the task's thread.
  */
 final class SlowestInput {
-    /** The wall-clock time after which an aggregation whose stream time stands still is idle. */
+    /**
+     * How long, in wall-clock time, an upstream aggregation's stream time may stand still before the suppression stops
+     * waiting for it.
+     */
     private static final long IDLE_MS = 60_000;
 
     private final ProcessingContext context;
@@ -30,7 +35,10 @@ final class SlowestInput {
         this.buffer = buffer;
     }
 
-    /** Returns the end of the last final window, at most the given one. Upstream caches must be empty. */
+    /**
+     * Returns the window end up to which the suppression may emit final results, at most {@code maxEndMs}. Call it only
+     * when upstream operators have forwarded their cached updates.
+     */
     long finalEndMs(long maxEndMs) {
         long endMs = Math.min(maxEndMs, upstream.settledEndMs(context, this::isAwaited));
         if (endMs > upstream.settledEndMs(context, any -> true) && context instanceof OperatorNotes notes) {
@@ -48,7 +56,10 @@ final class SlowestInput {
         return now.sinceMs - last.sinceMs < IDLE_MS;
     }
 
-    /** Returns whether a window was declared final without waiting for an idle input. */
+    /**
+     * Returns whether an update to the window ending at {@code windowEndMs} is late, because the suppression already
+     * treated that window as final while an upstream aggregation was idle.
+     */
     boolean isLate(long windowEndMs) {
         return context instanceof OperatorNotes notes && windowEndMs <= notes.closedMs(buffer);
     }

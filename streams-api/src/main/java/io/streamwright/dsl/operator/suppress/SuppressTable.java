@@ -36,7 +36,10 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     private @Nullable TimeOrderedBuffer<K, V> buffer;
     private @Nullable OperatorClock clock;
 
-    /** Null if the timestamps of the updates tell when they are due. */
+    /**
+     * Decides which windows are final when {@code untilWindowCloses} follows a join or another suppression, which can
+     * reorder updates. Null otherwise: stream time alone then decides when updates are emitted.
+     */
     private @Nullable SlowestInput slowest;
 
     private SuppressTable(Rule rule, UpstreamWindows upstream) {

@@ -49,7 +49,7 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
     private final TableRole role;
     private @Nullable Opened<K, A> opened;
 
-    /** Null unless results are emitted on close. */
+    /** Emits each session's final result when it closes; null if results are emitted on every update. */
     private @Nullable FinalResults<K, A> finals;
 
     private AggregateSessions(
@@ -107,7 +107,9 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         add(current, record.withKey(key));
     }
 
-    /** Returns the time before which the closed sessions end. */
+    /**
+     * Returns stream time minus the grace period and the inactivity gap. Sessions that end before this time are closed.
+     */
     private long closeMs() {
         return closeMs(Objects.requireNonNull(opened).clock.timeMs());
     }

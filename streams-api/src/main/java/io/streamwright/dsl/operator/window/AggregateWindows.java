@@ -36,7 +36,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     private @Nullable WindowRows<K, V, A> rows;
     private @Nullable OperatorClock clock;
 
-    /** Null unless results are emitted on close. */
+    /** Emits each window's final result when it closes; null if results are emitted on every update. */
     private @Nullable FinalResults<K, ValueAndTimestamp<A>> finals;
 
     private AggregateWindows(

@@ -22,7 +22,10 @@ final class ClosedWindows<K, A> implements FinalResults.Rows<K, ValueAndTimestam
     private final TimestampedWindowStore<K, A> store;
     private final ProcessorContext<Windowed<K>, Change<A>> context;
 
-    /** For windows of varying length: a lower bound for the ends of the open ones. */
+    /**
+     * A lower bound for the end times of the open windows, which avoids store scans until one may have closed. Used
+     * only for custom windows, whose length may vary.
+     */
     private long earliestEndMs = Long.MIN_VALUE;
 
     ClosedWindows(
@@ -32,7 +35,10 @@ final class ClosedWindows<K, A> implements FinalResults.Rows<K, ValueAndTimestam
         this.context = context;
     }
 
-    /** Notes that an open window was written. */
+    /**
+     * Tracks the end time of a window that was just written to the store, so that the store is scanned for final
+     * results once that window closes.
+     */
     void written(Window window) {
         earliestEndMs = Math.min(earliestEndMs, window.end());
     }

@@ -12,10 +12,11 @@ import io.streamwright.topology.WindowScanOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Emits each closed window of a store once, over as many transactions as that takes.
+ * Emits the final result of each closed window once, for {@code EmitStrategy.onWindowClose()}. If there are too many
+ * for one transaction, emitting pauses for a commit and resumes in the next.
  *
- * <p>Closed windows stay in the store for queries, so a paused emission commits its range and the number of rows done.
- * The rows of that range no longer change, and nothing expires during a pause.
+ * <p>Closed windows stay in the store for queries, so progress is committed as the time range being emitted and the
+ * number of its rows already done. The rows of that range no longer change, and nothing expires during a pause.
  *
  * <p>Confined to the task's thread.
  *
@@ -52,8 +53,10 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     }
 
     /**
-     * Resumes emitting from the last committed position, and registers the instance so that joins can tell which
-     * windows have been emitted.
+     * Creates the emitter of a store's final window results, positioned where the last commit left off. It is
+     * registered so that joins can tell which windows have been emitted.
+     *
+     * @param rows reads the closed windows from {@code store} and forwards them
      */
     static <K, S> FinalResults<K, S> open(
             ProcessingContext context, TableRole role, StateStore store, OperatorClock clock, Rows<K, S> rows) {
@@ -62,7 +65,12 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         return results;
     }
 
-    /** Finishes a paused emission, then emits the windows that close up to a time. */
+    /**
+     * Emits the final results of the windows that have closed by {@code closeMs}, starting with those left over from
+     * the previous transaction. Stops early if this transaction reaches its limit of results.
+     *
+     * @param closeMs stream time minus the grace period, and for sessions also minus the inactivity gap
+     */
     void emitUpTo(long closeMs) {
         long closedMs = closings.lastMs();
         if (rowsDone != OperatorClock.NONE) {
@@ -129,15 +137,24 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         }
     }
 
-    /** The rows of the windows that close after one close time and up to another. */
+    /**
+     * Reads from a window or session store the windows that close in a time range {@code (fromMs, toMs]}, and forwards
+     * their final results.
+     */
     interface Rows<K, S> {
         /** Returns false if no window can close in {@code (fromMs, toMs]}, so that the store need not be scanned. */
         boolean mayClose(long fromMs, long toMs);
 
-        /** Opens the rows, in the same order each time. */
+        /**
+         * Returns an iterator over the stored windows that close in {@code (fromMs, toMs]}, and possibly others. The
+         * order is the same on every call, so that emitting can resume by skipping rows.
+         */
         KeyValueIterator<Windowed<K>, S> open(long fromMs, long toMs);
 
-        /** Returns whether the next row closes in this range, since {@link #open} may return additional rows. */
+        /**
+         * Returns whether the next window of the iterator {@code range} closes in {@code (fromMs, toMs]}, without
+         * advancing it. The iterator from {@link #open} may include other windows.
+         */
         default boolean closes(KeyValueIterator<Windowed<K>, S> range, long fromMs, long toMs) {
             return true;
         }

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 record SlidingWindowing(SlidingWindows windows) implements Windowing {
 
     /**
-     * Extra retention. A record at {@code streamTime - grace - 1} may create the previous record's right window. That
-     * record is found through its left window, which may start at {@code streamTime - grace - 2 * difference - 2}.
+     * The retention needed beyond twice the time difference plus grace. A record at {@code streamTime - grace - 1} may
+     * create the window that starts just after the previous record. That record is found through the window that ends
+     * at it, which may start at {@code streamTime - grace - 2 * difference - 2}.
      */
     private static final long BEHIND_LEAST_MS = 2;
 
@@ -111,16 +112,25 @@ record SlidingWindowing(SlidingWindows windows) implements Windowing {
         return "[" + window.start() + "," + window.end() + "]";
     }
 
-    /** The working state for adding one record. Confined to the task's thread. */
+    /**
+     * Adds one record to its key's sliding windows, updating the existing ones and creating the missing ones. Confined
+     * to the task's thread.
+     */
     private final class Step<K, V extends @Nullable Object, A> {
         private final Record<K, V> record;
         private final WindowRows<K, V, A> rows;
         private final long closeMs;
         private final long timestamp;
         private final Set<Long> starts = new HashSet<>();
-        /** The timestamp of the previous record; empty until one is found. */
+        /**
+         * The timestamp of the record with the same key that precedes the one being added in event time; empty until
+         * one is found.
+         */
         private OptionalLong previousMs = OptionalLong.empty();
-        /** The prior aggregate of the last window that contains the record and ends after it, or null. */
+        /**
+         * The aggregate, before the record was added, of the latest window that contains the record and ends after it;
+         * null if there is none. It is copied into the window that starts just after the record.
+         */
         private @Nullable ValueAndTimestamp<A> around;
 
         private long aroundStartMs = -1;

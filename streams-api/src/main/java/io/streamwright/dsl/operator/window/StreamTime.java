@@ -9,7 +9,10 @@ public final class StreamTime {
 
     private StreamTime() {}
 
-    /** Returns the time in ms since the epoch; -1 if there was no record, or the store does not know. */
+    /**
+     * Returns the stream time recorded by {@code store}, in epoch milliseconds; -1 if it has seen no record or does not
+     * track stream time.
+     */
     public static long in(StateStore store) {
         return store instanceof StreamTimeKeeper keeper ? keeper.streamTimeMs() : NONE_MS;
     }

@@ -68,7 +68,10 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         return store.fetch(key, fromMs, toMs);
     }
 
-    /** Adds a record to a window. The aggregator gets an object of its own, which it may change. */
+    /**
+     * Adds a record to its key's aggregate in {@code window}. The aggregator gets a fresh copy of the stored aggregate,
+     * which it may modify.
+     */
     void add(Record<K, V> record, Window window) {
         Windowed<K> key = new Windowed<>(record.key(), window);
         StoredRow<Windowed<K>, A> before = rows.row(key);
@@ -85,7 +88,11 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         write(record, key, rows.row(key), after, record.timestamp());
     }
 
-    /** Creates a window that does not contain the triggering record, from an existing aggregate. */
+    /**
+     * Creates a sliding window whose aggregate and timestamp are copied from {@code row}.
+     *
+     * @param cause the record that makes the window necessary; it lies outside the window and is not aggregated
+     */
     void begin(Record<K, V> cause, Window window, ValueAndTimestamp<A> row) {
         Windowed<K> key = new Windowed<>(cause.key(), window);
         write(cause, key, rows.row(key), row.value(), row.timestamp());
@@ -101,7 +108,12 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         }
     }
 
-    /** Reports that a record was dropped for a closed window. */
+    /**
+     * Counts and logs a record as dropped because its window has closed.
+     *
+     * @param window describes the window, for the log message
+     * @param closeMs stream time minus the grace period
+     */
     void dropAsLate(Record<K, V> record, String window, long closeMs) {
         DroppedRecords.late(
                 logger,

@@ -28,13 +28,19 @@ public sealed interface Windowing permits FixedWindowing, SlidingWindowing {
 
     boolean isSliding();
 
-    /** Describes the window boundaries, without the grace period. The text is stored, and compared with that of later deployments. */
+    /**
+     * Returns the window boundaries as text, such as "size 1000 ms, sliding", without the grace period. The text is
+     * persisted and compared at later startups to detect a changed window definition.
+     */
     String definition();
 
     /** Returns whether windows ever close; false for unlimited windows. */
     boolean close();
 
-    /** Returns the retention, counted from the window start, beyond which a longer one changes no result. */
+    /**
+     * Returns how long after its start a window must stay in the store for all results to be correct. A longer
+     * retention changes no result.
+     */
     long neededRetentionMs();
 
     /** Returns the shortest retention that the user may request. */
@@ -48,7 +54,10 @@ public sealed interface Windowing permits FixedWindowing, SlidingWindowing {
         return true;
     }
 
-    /** Returns the window with a start. Serialized keys do not hold the end. */
+    /**
+     * Returns the window that starts at {@code startMs}. Used to recover a window's end, which serialized keys do not
+     * hold.
+     */
     default Window startingAt(long startMs) {
         return TimeWindow.ofSize(startMs, sizeMs());
     }
@@ -66,10 +75,12 @@ public sealed interface Windowing permits FixedWindowing, SlidingWindowing {
     String refusalOf(Record<?, ?> record);
 
     /**
-     * Adds a record that passed {@link #refusalOf} to its windows.
+     * Aggregates a record into each of its open windows, and reports it as late for the closed ones. The caller must
+     * have validated it with {@link #refusalOf}.
      *
-     * @param closeMs stream time minus grace; windows that end before it are closed, as are fixed windows that end at
-     *     it
+     * @param rows the stored aggregates to update
+     * @param closeMs stream time minus grace; windows that end before it are closed, as are non-sliding windows that
+     *     end at it
      */
     <K, V extends @Nullable Object, A> void add(Record<K, V> record, WindowRows<K, V, A> rows, long closeMs);
 }

@@ -6,7 +6,10 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads windowed keys with the window that the aggregation assigned, whose length may differ from the nominal size. */
+/**
+ * Deserializes time-windowed keys, taking each window's end from the aggregation's window definition. Custom windows,
+ * such as calendar days, need not all have the same size.
+ */
 public final class WindowingDeserializer<K> extends TimeWindowedDeserializer<K> {
     private final Windowing windowing;
 

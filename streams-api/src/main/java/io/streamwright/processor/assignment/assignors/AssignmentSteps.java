@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Steps that the built-in assignors share when they build an assignment. */
 final class AssignmentSteps {
-    /** Moving a stateless task is free, so only cross-rack traffic determines its placement. */
+    /**
+     * The rack-aware assignment cost of each partition that a stateless task reads from another rack. Moving such a
+     * task is free, so this cost alone determines its placement.
+     */
     private static final int TRAFFIC_COST_WITHOUT_STATE = 1;
 
     private static final int NON_OVERLAP_COST_WITHOUT_STATE = 0;
@@ -76,7 +79,11 @@ final class AssignmentSteps {
         }
     }
 
-    /** Builds the final assignment. A follow-up rebalance, if any, is requested through the first process. */
+    /**
+     * Combines the assignments of all processes into the assignor's result.
+     *
+     * @param followUp when the process with the lowest id is to trigger a follow-up rebalance; null for none
+     */
     static TaskAssignment result(Map<ProcessId, KafkaStreamsAssignment> assignments, @Nullable Instant followUp) {
         Map<ProcessId, KafkaStreamsAssignment> result = new TreeMap<>(assignments);
         if (followUp != null) {

@@ -71,7 +71,10 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
                 assignments, waiting.isEmpty() ? null : clock.instant().plusMillis(waitMs));
     }
 
-    /** Computes each task's target process. Tasks with changelogs go first, because they are expensive to move. */
+    /**
+     * Returns the process that should run each task in the balanced assignment, once its state is restored there. Tasks
+     * with changelogs are assigned first, because they are expensive to move.
+     */
     private static Map<TaskId, ProcessId> targets(ApplicationState application, ReplicaLags lags, ProcessLoads loads) {
         ActivePlacement placement = new ActivePlacement(loads, lags::distance);
         Map<TaskId, ProcessId> targets = new TreeMap<>();
@@ -96,7 +99,11 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
         return targets;
     }
 
-    /** Chooses the process that runs each task until its target has caught up. */
+    /**
+     * Chooses the process that runs each task after this rebalance, preferring one whose state is caught up.
+     *
+     * @param targets each task's process in the balanced assignment, which is chosen as soon as it has caught up
+     */
     private static Map<TaskId, ProcessId> homes(
             ApplicationState application, ReplicaLags lags, Map<TaskId, ProcessId> targets) {
         ProcessLoads loads = new ProcessLoads(application.kafkaStreamsStates(false));
@@ -109,7 +116,12 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
         return homes;
     }
 
-    /** Places standbys by the loads of the target assignment, so they need not move when active tasks do. */
+    /**
+     * Adds the standby tasks to {@code assignments}.
+     *
+     * @param loads the task counts of the eventual, balanced assignment, so that standbys need not move when active
+     *     tasks do
+     */
     private static void placeStandbys(
             ApplicationState application,
             ReplicaLags lags,
@@ -121,7 +133,13 @@ public class HighAvailabilityTaskAssignor implements TaskAssignor {
                 AssignmentSteps.minimisesTraffic(application) ? costs(application) : null);
     }
 
-    /** Assigns warm-up replicas to targets that have no standby of their task, smallest lag first. */
+    /**
+     * Adds up to {@code max.warmup.replicas} warm-up replicas to {@code assignments}, smallest lag first. A process
+     * that already has a standby of the task needs none.
+     *
+     * @param waiting the tasks that cannot move yet, because their destination has not caught up
+     * @param targets the destination process of each task
+     */
     private static void warmUp(
             ApplicationState application,
             ReplicaLags lags,

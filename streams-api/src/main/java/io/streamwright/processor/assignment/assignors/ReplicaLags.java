@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 
 /** The changelog lag of each task on each process. */
 final class ReplicaLags {
-    /** The standby distance of a process that has no state worth keeping for the task. */
+    /**
+     * The worst rank of a candidate host for a standby, given to a process that previously had the task neither as
+     * active nor as standby.
+     */
     private static final long NOTHING_TO_KEEP = 3;
 
     private final Map<ProcessId, KafkaStreamsState> processes;
@@ -45,7 +48,10 @@ final class ReplicaLags {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the previous owner of each task, unless it lags while another process is caught up. */
+    /**
+     * Returns the process on which each of the {@code wanted} tasks was active before the rebalance. A task is omitted
+     * if that process lags by more than {@code acceptable.recovery.lag} while another is caught up.
+     */
     Map<TaskId, ProcessId> homesToKeep(Set<TaskId> wanted) {
         Map<TaskId, ProcessId> homes = new TreeMap<>();
         processes.forEach((process, state) -> state.previousActiveTasks().stream()
@@ -57,10 +63,11 @@ final class ReplicaLags {
     }
 
     /**
-     * Returns the process that runs a task for now. This is the target if it is caught up or the task has no changelog.
-     * Otherwise it is, in order of preference, a caught-up process, a previous owner that lags less than the target, or
-     * the target.
+     * Returns the process that runs a task after this rebalance. This is {@code target} if it is caught up or the task
+     * has no changelog. Otherwise it is, in order of preference, a caught-up process, the task's previous process if it
+     * lags less than {@code target}, or {@code target}.
      *
+     * @param target the process that should eventually run the task, in the balanced assignment
      * @param byLoad breaks ties between caught-up processes
      */
     ProcessId homeFor(TaskId task, ProcessId target, Comparator<ProcessId> byLoad) {
@@ -93,8 +100,9 @@ final class ReplicaLags {
     }
 
     /**
-     * Returns the lag in records, or 0 if it is acceptable. For a task without changelogs, returns 0 for its previous
-     * owner and 1 for any other process.
+     * Returns the task's changelog lag on the process, in records, or 0 if it is within {@code
+     * acceptable.recovery.lag}. For a task without changelogs, returns 0 if it was active on the process before the
+     * rebalance, and 1 otherwise.
      */
     long distance(TaskId task, ProcessId process) {
         if (!hasChangelog(task)) {
@@ -105,8 +113,8 @@ final class ReplicaLags {
     }
 
     /**
-     * Ranks a process as the host of a standby, lowest first: a caught-up previous standby, a caught-up previous owner,
-     * either of them lagging, any other process.
+     * Ranks a process as the host of a task's standby; lower is better. Returns 0 if it had the standby and is caught
+     * up, 1 if it had the active task and is caught up, 2 if it had either but lags, and 3 otherwise.
      */
     long distanceOfStandby(TaskId task, ProcessId process) {
         boolean followed = stateOf(process).previousStandbyTasks().contains(task);

@@ -107,7 +107,11 @@ public class StickyTaskAssignor implements TaskAssignor {
             return tasks.stream().filter(task -> !owned.contains(task)).toList();
         }
 
-        /** Ranks a process for an active task. Leaving the previous owner costs more than passing over a standby. */
+        /**
+         * Ranks a process as the host of an active task; lower is better. Returns 0 if the task was active on it before
+         * the rebalance, 2 if it had a standby, and 3 otherwise. The uneven steps make keeping a task in place count
+         * for more than reusing a standby.
+         */
         private long distance(TaskId task, ProcessId process) {
             KafkaStreamsState state = processes.get(process);
             if (state == null) {
@@ -118,7 +122,10 @@ public class StickyTaskAssignor implements TaskAssignor {
                     : state.previousStandbyTasks().contains(task) ? STANDBY : FAR;
         }
 
-        /** Ranks a process for a standby, preferring a previous standby host to the previous active owner. */
+        /**
+         * Ranks a process as the host of a task's standby; lower is better. A process that had the standby before the
+         * rebalance comes first, then the one that had the active task, then all others.
+         */
         private long distanceOfStandby(TaskId task, ProcessId process) {
             long distance = distance(task, process);
             return distance == FAR ? FAR : STANDBY - distance;

@@ -52,12 +52,12 @@ public final class BatchBuilder {
         return count;
     }
 
-    /** Returns how many bytes the batch would have if it was sealed now. */
+    /** Returns the size of a batch with the records added so far, including its header. */
     public int sizeBytes() {
         return position;
     }
 
-    /** Adds a record; the caller keeps the batch within its limits. */
+    /** Adds a record to the current batch. The caller must enforce any limit on the batch size. */
     public void add(long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
         if (count == 0) {
             baseTimestamp = timestamp;
@@ -116,14 +116,22 @@ public final class BatchBuilder {
         return batch;
     }
 
-    /** Adds a record to a compacted batch that starts at the given offset. */
+    /**
+     * Adds a record that survived compaction, preserving its offset as a delta from {@code baseOffset}, the first
+     * offset of the new batch.
+     */
     void addCompacted(LogRecord record, long baseOffset) {
         ensureRoom(Varints.MAX_LONG_BYTES);
         position = Varints.putSigned(buffer, position, record.offset() - baseOffset);
         add(record.timestamp(), record.key(), record.value(), record.headers());
     }
 
-    /** Returns the compacted batch, which has no offset yet, and empties the builder. */
+    /**
+     * Returns the records added by {@code addCompacted} as a batch that has no base offset yet, and empties the
+     * builder.
+     *
+     * @param offsetSpan the number of offsets that the batch covers, including those of removed records
+     */
     RecordBatch sealCompacted(long offsetSpan) {
         byte[] bytes = Arrays.copyOf(buffer, position);
         bytes[BatchFormat.MAGIC] = BatchFormat.COMPACTED_MAGIC;

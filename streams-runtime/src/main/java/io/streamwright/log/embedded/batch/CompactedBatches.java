@@ -15,7 +15,7 @@ public final class CompactedBatches {
     private long appendedAtMs;
 
     /**
-     * Starts a range.
+     * Creates a builder whose first batch begins at {@code startOffset}.
      *
      * @param periodMs only records that were appended in the same period of this length share a batch, because a batch
      *     expires with its newest record
@@ -25,7 +25,10 @@ public final class CompactedBatches {
         this.periodMs = periodMs;
     }
 
-    /** Adds the surviving records of the next batch, which may be none. */
+    /**
+     * Adds the records of {@code source} that compaction keeps, which may be none. Source batches must be added in
+     * offset order.
+     */
     public void add(RecordBatch source, List<LogRecord> records) {
         long sourceMs = source.appendedAtMs();
         if (!builder.isEmpty() && sourceMs / periodMs != appendedAtMs / periodMs) {
@@ -48,7 +51,12 @@ public final class CompactedBatches {
         baseOffset = endOffset;
     }
 
-    /** Returns the batches up to an offset after the last record, and starts the next range there. */
+    /**
+     * Removes and returns the batches built so far, extending the last to {@code endOffset}. The next batch begins
+     * there.
+     *
+     * @param endOffset exclusive; must be greater than the offset of the last record added
+     */
     public List<RecordBatch> take(long endOffset) {
         if (endOffset > baseOffset) {
             seal(endOffset);

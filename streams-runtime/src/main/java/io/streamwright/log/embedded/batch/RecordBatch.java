@@ -36,7 +36,7 @@ public final class RecordBatch {
         this.baseOffset = BatchFormat.getLong(bytes, BatchFormat.BASE_OFFSET);
     }
 
-    /** Wraps bytes that a {@link BatchBuilder} has just sealed. */
+    /** Wraps a batch that a {@link BatchBuilder} has just encoded, without validating or copying it. */
     static RecordBatch sealed(byte[] bytes) {
         return new RecordBatch(bytes);
     }
@@ -118,7 +118,10 @@ public final class RecordBatch {
         return producerId;
     }
 
-    /** Returns the data epoch of the transaction whose records these are, or that the marker ends. */
+    /**
+     * Returns the producer epoch with which the records were written; for an end marker, that of the records it commits
+     * or aborts.
+     */
     public long epoch() {
         return epoch;
     }
@@ -132,7 +135,7 @@ public final class RecordBatch {
         return control;
     }
 
-    /** Returns whether the marker commits; meaningless for records. */
+    /** Returns whether this end marker is a commit marker rather than an abort marker; meaningless for a data batch. */
     public boolean isCommit() {
         return commit;
     }

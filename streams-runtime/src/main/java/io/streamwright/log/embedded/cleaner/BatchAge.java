@@ -1,7 +1,8 @@
 package io.streamwright.log.embedded.cleaner;
 
 /**
- * The header fields that decide when a batch is due for cleaning.
+ * The append time and newest record timestamp of a batch, which decide when it is old enough for deletion or
+ * compaction.
  *
  * @param maxTimestamp the largest event time; 0 for a batch without committed records
  */

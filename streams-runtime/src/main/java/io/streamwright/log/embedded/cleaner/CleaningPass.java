@@ -96,7 +96,10 @@ final class CleaningPass {
         return new BatchAge(batch.appendedAtMs(), visible.shows(batch) ? batch.maxTimestamp() : 0);
     }
 
-    /** Returns the age of the batch that covers an offset below the last stable offset. */
+    /**
+     * Reads the append time and newest timestamp of the batch that contains {@code offset}, which must be below the
+     * last stable offset.
+     */
     BatchAge ageAt(long offset) {
         return ageOf(read(offset, offset + 1).get(0));
     }
@@ -117,7 +120,10 @@ final class CleaningPass {
         return Iterables.concat(chunks(fromOffset, endOffset));
     }
 
-    /** Reads a range lazily. Storage is not locked between chunks, so the caller may wait for the loop. */
+    /**
+     * Lazily reads the batches of an offset range, in lists of limited byte size. Storage is not locked between lists,
+     * so the caller may wait for the log's event loop.
+     */
     Iterable<List<RecordBatch>> chunks(long fromOffset, long endOffset) {
         return () -> new AbstractIterator<List<RecordBatch>>() {
             private long offset = fromOffset;

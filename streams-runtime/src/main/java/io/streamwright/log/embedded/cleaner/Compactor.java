@@ -12,19 +12,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes overwritten records, aborted records and markers from one partition. Confined to the cleaner.
+ * Compacts one partition by removing overwritten records, aborted records and end markers. Confined to the cleaner
+ * thread.
  *
- * <p>A pass maps the keys of the new, decided records to their latest offsets. It then rewrites the partition from its
- * start, one chunk per atomic write. Every intermediate state has the latest record of each key, so an interrupted pass
- * is simply repeated. Records without a key are kept.
+ * <p>A compaction maps the keys of the committed, uncompacted records to their latest offsets. It then rewrites the
+ * partition from its start, several batches per atomic write. Every intermediate state has the latest record of each
+ * key, so an interrupted compaction is simply repeated. Records without a key are kept.
  *
- * <p>A tombstone is removed only in a later pass than the values that it deletes, so a reader that starts from the
- * beginning cannot see a value without its tombstone. For readers that resume, the horizon is published first and
- * their positions are checked second. They take their position first and check the horizon second, so one side always
- * sees the other.
+ * <p>A tombstone is removed only in a later compaction than the values that it deletes, so a reader that starts from
+ * the beginning cannot see a value without its tombstone. For readers that resume, the compactor first publishes the
+ * horizon, the offset below which it removes tombstones, and then checks their positions. They take their position
+ * first and check the horizon second, so one side always sees the other.
  */
 final class Compactor {
-    /** A chunk that loses only markers and headers is rewritten if it shrinks to this share. */
+    /**
+     * The fraction of their size below which batches must shrink to be rewritten, if compaction removes only end
+     * markers and batch headers.
+     */
     private static final double WORTHWHILE_SHARE = 0.9;
 
     private static final int PASSES_PER_LAG = 4;
@@ -68,7 +72,10 @@ final class Compactor {
         firstDirty = null;
     }
 
-    /** Returns the offset below which this pass removes tombstones; 0 if none are due. */
+    /**
+     * Publishes and returns the offset below which this compaction may remove tombstones. Returns 0 if none have
+     * expired, or if a reader has not reached that offset.
+     */
     private long advanceHorizon(CleaningPass pass) {
         Tombstones tombstones = pass.checkpoint().tombstones();
         long horizon = tombstones.nextHorizon();

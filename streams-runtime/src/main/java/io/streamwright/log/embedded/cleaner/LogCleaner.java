@@ -47,7 +47,11 @@ public final class LogCleaner {
 
     private long reclaimedAtMs;
 
-    /** Creates a cleaner that posts its changes to {@code loop}. */
+    /**
+     * Creates a cleaner that reads batches from {@code storage} and leaves all writes to the log's event loop.
+     *
+     * @param loop sends a request to that event loop
+     */
     public LogCleaner(
             LogStorage storage, PublishedTopics topics, Consumer<LogRequest> loop, CleanerLimits limits, Clock clock) {
         this.storage = storage;
@@ -73,7 +77,9 @@ public final class LogCleaner {
         }
     }
 
-    /** Does all work that is due. */
+    /**
+     * Runs compaction and retention once on each partition where they are due, then lets storage reclaim disk space.
+     */
     public void step() {
         cleaners.keySet().removeIf(PartitionView::isDeleted);
         failedAtMs.values().removeIf(timeMs -> Math.abs(clock.nowMs() - timeMs) >= PAUSE_AFTER_FAILURE_MS);
@@ -91,7 +97,10 @@ public final class LogCleaner {
         });
     }
 
-    /** A crash, or an earlier release, may have left batches below the log start offset. */
+    /**
+     * Returns whether storage may still hold batches below the log start offset, as a crash or an earlier release can
+     * leave them.
+     */
     private static boolean hasUndroppedBatches(PartitionView view) {
         PartitionVisibility visible = view.visible();
         return visible.usage().checkpoint().droppedOffset() < visible.startOffset();

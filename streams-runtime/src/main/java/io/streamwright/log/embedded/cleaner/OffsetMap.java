@@ -16,9 +16,15 @@ final class OffsetMap {
     private static final HashFunction HASH = Hashing.farmHashFingerprint64();
     private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
-    /** Offset, key length and key of each entry. No entry starts at 0. */
+    /**
+     * The map's entries, packed in sequence as offset, key length and key. Position 0 is unused, so that 0 can mean a
+     * free hash slot.
+     */
     private ByteBuffer entries = ByteBuffer.allocate(1 << 12).position(1);
-    /** Open addressing: a key's hash in the upper half and its entry's position in the lower; 0 if free. */
+    /**
+     * The open-addressing hash table. A slot has a key's hash in its upper 32 bits and its position in {@code entries}
+     * in the lower; 0 if free.
+     */
     private long[] slots = new long[1 << 8];
 
     private int count;

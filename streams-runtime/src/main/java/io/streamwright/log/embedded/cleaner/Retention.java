@@ -9,17 +9,23 @@ import org.jspecify.annotations.Nullable;
 /** Deletes the oldest batches of one partition by age and size. Confined to the cleaner. */
 final class Retention {
     private static final long MAX_PAUSE_MS = 300_000;
-    /** A partition may exceed its size by this factor, so that it is not trimmed after every append. */
+    /**
+     * The factor by which a partition may exceed {@code retention.bytes}, so that batches are not deleted after every
+     * append.
+     */
     private static final double SIZE_TOLERANCE = 1.05;
 
-    /** The checkpoint at which {@link #oldest} was read, so that an idle partition is not read again. */
+    /**
+     * The partition's retention and compaction progress when {@link #oldest} was read. While it is unchanged, the
+     * oldest batch is not read again.
+     */
     private @Nullable CleanerCheckpoint readAt;
 
     private @Nullable BatchAge oldest;
     private long checkedAtMs;
     private long checkedStableOffset;
 
-    /** Deletes the batches that are due. */
+    /** Deletes the oldest batches that exceed the topic's retention time or size, up to the last stable offset. */
     void run(CleaningPass pass) {
         if (pass.startOffset() >= pass.visible().stableOffset() || !(isTooLarge(pass) || hasExpired(pass))) {
             return;

@@ -1,15 +1,21 @@
 package io.streamwright.log.embedded.coordinator;
 
-/** The effect on a transaction of a marker being acknowledged or rejected. */
+/**
+ * The status of a transaction after one of its partitions or consumer groups has acknowledged or rejected its end
+ * marker.
+ */
 public enum AcknowledgeOutcome {
     /**
      * All partitions and groups of the transaction have acknowledged its end marker, so the next transaction can begin.
      */
     COMPLETED,
-    /** Some participants have not acknowledged yet: resend the marker until they do. */
+    /**
+     * Some partitions or groups of the transaction have not acknowledged its end marker yet: resend the marker until
+     * they do.
+     */
     PENDING,
     /** The transaction was already complete. */
     NOT_PENDING,
-    /** A newer coordinator exists: this one must not decide anything more. */
+    /** A transaction coordinator with a higher epoch exists, so this one must stop handling requests. */
     STEP_DOWN
 }

@@ -12,7 +12,10 @@ public sealed interface AddOutcome {
         return null;
     }
 
-    /** The participants are added. Their data may be written only once the decision's records are durable. */
+    /**
+     * The partitions or groups are added to the transaction. They may be written to only once the coordinator has
+     * stored this durably.
+     */
     record Listed() implements AddOutcome {}
 
     /** The producer's previous transaction is still completing: retry afterwards. */
@@ -36,8 +39,8 @@ public sealed interface AddOutcome {
     }
 
     /**
-     * The transaction timed out and was aborted, but the producer still owns the id. An abort request will succeed and
-     * return its next identity.
+     * The transaction timed out and was aborted, but the producer is not fenced. An abort request will succeed and
+     * return its next epoch.
      *
      * @param current the transactional id's current producer id and epoch
      */
@@ -48,7 +51,10 @@ public sealed interface AddOutcome {
         }
     }
 
-    /** The claimed identity was never assigned, or its transactional id has expired. */
+    /**
+     * The producer id and epoch in the request, {@code claimed}, were never assigned, or their transactional id has
+     * expired.
+     */
     record UnknownIdentity(ProducerIdentity claimed) implements AddOutcome {
         @Override
         public KafkaException error(String transactionalId, ProducerIdentity producer) {

@@ -20,7 +20,10 @@ final class CoordinatorErrors {
                 "transaction of " + id + " was ended by another writer: " + producer + " is fenced by " + current);
     }
 
-    /** Kafka's clients report this inconsistently. Here it is abortable, because the writer can abort and continue. */
+    /**
+     * Returns the exception for a transaction that the coordinator aborted at its timeout. Kafka's clients report this
+     * inconsistently; here it is abortable, because the producer can abort and continue.
+     */
     static TransactionAbortableException timedOut(String id, ProducerIdentity producer) {
         return new TransactionAbortableException("transaction of " + id + " with "
                 + producer

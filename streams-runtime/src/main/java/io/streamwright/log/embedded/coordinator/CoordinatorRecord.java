@@ -13,7 +13,7 @@ public sealed interface CoordinatorRecord {
     /** Returns the storage key; a record replaces the previous one with the same key. */
     String key();
 
-    /** Returns whether storage may drop the key altogether. */
+    /** Returns whether this record deletes the stored record with the same key, instead of replacing it. */
     default boolean isTombstone() {
         return false;
     }

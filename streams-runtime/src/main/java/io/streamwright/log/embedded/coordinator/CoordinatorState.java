@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class CoordinatorState {
     private final NavigableMap<String, TransactionMetadata> byId = new TreeMap<>();
     private final Map<Long, String> idByProducer = new HashMap<>();
-    /** Ongoing and prepared ids are indexed, so that timeout checks and resends need not scan idle ones. */
+    /**
+     * The transactional ids with an ongoing transaction, kept separately so that timeout checks need not scan idle ids.
+     * {@code prepared} serves the same purpose for resending end markers.
+     */
     private final Set<String> ongoing = new LinkedHashSet<>();
 
     private final Set<String> prepared = new LinkedHashSet<>();
@@ -131,7 +134,12 @@ final class CoordinatorState {
         return metadata;
     }
 
-    /** Returns the markers of all decided transactions for everyone who has not acknowledged them. */
+    /**
+     * Returns the end marker of each committing or aborting transaction, with the partitions and groups that have not
+     * acknowledged it.
+     *
+     * @param withEpoch the coordinator epoch to put into the markers
+     */
     List<WriteMarkers> undelivered(int withEpoch) {
         return prepared().stream()
                 .map(metadata -> new WriteMarkers(

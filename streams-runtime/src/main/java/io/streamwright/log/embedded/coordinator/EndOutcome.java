@@ -13,9 +13,10 @@ public sealed interface EndOutcome {
     }
 
     /**
-     * The requested outcome was decided, now or earlier. It becomes visible when the transaction completes.
+     * The coordinator has accepted the commit or abort, now or on an earlier attempt. Readers see the result once the
+     * end markers are written.
      *
-     * @param next the identity for the producer's next transaction
+     * @param next the producer id and epoch for the next transaction
      */
     record Ended(ProducerIdentity next) implements EndOutcome {}
 
@@ -40,8 +41,8 @@ public sealed interface EndOutcome {
     }
 
     /**
-     * The commit arrived after the transaction timed out, but the producer still owns the id. An abort request will
-     * succeed and return its next identity.
+     * The commit arrived after the transaction timed out, but the producer is not fenced. An abort request will succeed
+     * and return its next epoch.
      *
      * @param current the transactional id's current producer id and epoch
      */
@@ -52,7 +53,10 @@ public sealed interface EndOutcome {
         }
     }
 
-    /** The claimed identity was never assigned, or its transactional id has expired. */
+    /**
+     * The producer id and epoch in the request, {@code claimed}, were never assigned, or their transactional id has
+     * expired.
+     */
     record UnknownIdentity(ProducerIdentity claimed) implements EndOutcome {
         @Override
         public KafkaException error(String transactionalId, ProducerIdentity producer) {

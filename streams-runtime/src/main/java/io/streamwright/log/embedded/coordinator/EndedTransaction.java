@@ -11,11 +11,14 @@ public record EndedTransaction(long dataEpoch, TransactionEnd end, Cause cause) 
 
     /** Who ended a transaction. Stored by name. */
     public enum Cause {
-        /** Its producer, by a commit or abort, or by reopening the id with its existing identity. */
+        /**
+         * The transaction's own producer ended it: by a commit or abort, or by reinitializing with its current producer
+         * id and epoch.
+         */
         OWNER,
-        /** The coordinator, after the transaction timeout. The producer keeps the id. */
+        /** The coordinator aborted the transaction at its timeout. The producer is not fenced and may continue. */
         TIMEOUT,
-        /** A new owner of the transactional id. */
+        /** Another producer initialized the same transactional id, which aborted the transaction. */
         TAKEOVER
     }
 }

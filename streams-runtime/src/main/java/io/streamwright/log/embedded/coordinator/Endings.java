@@ -7,8 +7,8 @@ import io.streamwright.log.embedded.protocol.WriteMarkers;
 import java.util.List;
 
 /**
- * Builds the decision that ends a transaction: a PREPARE record and markers for all participants, or immediate
- * completion if there are none.
+ * Builds the coordinator's state changes for a commit or abort: a PREPARE record and end markers for the transaction's
+ * partitions and groups, or immediate completion if it has none.
  */
 final class Endings {
     private Endings() {}

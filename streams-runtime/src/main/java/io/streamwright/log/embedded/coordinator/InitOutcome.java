@@ -14,7 +14,7 @@ public sealed interface InitOutcome {
         return null;
     }
 
-    /** The client now owns the id, under an identity that no other client has had. */
+    /** The client may now use the transactional id, with a producer id and epoch that no other client has had. */
     record Opened(ProducerIdentity producer) implements InitOutcome {}
 
     /** The id's last transaction is still completing (Kafka's {@code CONCURRENT_TRANSACTIONS}): retry afterwards. */
@@ -25,7 +25,7 @@ public sealed interface InitOutcome {
         }
     }
 
-    /** The claimed identity was fenced by a newer producer, or was never assigned. */
+    /** The producer id and epoch in the request, {@code claimed}, were fenced by a newer producer or never assigned. */
     record Fenced(ProducerIdentity claimed) implements InitOutcome {
         @Override
         public KafkaException error(String transactionalId) {

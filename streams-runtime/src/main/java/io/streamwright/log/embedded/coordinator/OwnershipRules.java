@@ -50,14 +50,20 @@ final class OwnershipRules {
         };
     }
 
-    /** Returns whether the identity was given to the present owner of the id, and to nobody else. */
+    /**
+     * Returns whether the producer id and epoch that a client sent, {@code known}, were assigned to the producer that
+     * now holds the transactional id.
+     */
     private static boolean isOwned(TransactionMetadata metadata, ProducerIdentity known) {
         return known.producerId() == metadata.producer().producerId()
                 && known.epoch() >= metadata.ownerSinceEpoch()
                 && known.epoch() <= metadata.producer().epoch();
     }
 
-    /** Returns whether the owner sent an earlier identity, after a lost response or in a delayed duplicate. */
+    /**
+     * Returns whether the epoch that a client sent in {@code known} is below the current one, as in a retry after a
+     * lost response or a delayed duplicate.
+     */
     private static boolean isRepeated(TransactionMetadata metadata, @Nullable ProducerIdentity known) {
         return known != null && known.epoch() < metadata.producer().epoch();
     }

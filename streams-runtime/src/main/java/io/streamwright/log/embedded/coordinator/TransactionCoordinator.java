@@ -18,13 +18,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The state machine that drives every transaction to completion (KIP-98, KIP-890).
+ * The state machine that drives every transaction of the embedded log to completion (KIP-98, KIP-890).
  *
- * <p>A decided transaction stays in the state until every participant has acknowledged its marker, despite rejections,
- * failovers or unreachable participants. {@link #undeliveredMarkers} therefore always lists all outstanding markers.
+ * <p>A committing or aborting transaction is kept until each of its partitions and groups has acknowledged the end
+ * marker, despite rejections, failovers or unreachable partitions. {@link #undeliveredMarkers} therefore always lists
+ * all outstanding markers.
  *
- * <p>Confined to one loop. The {@code decide} methods change nothing; only {@link #apply} does, in normal operation and
- * in recovery. Call {@link #decideStart} first after recovery. All times come from the log's clock.
+ * <p>Confined to the log's event loop. The {@code decide} methods only return state changes; {@link #apply} makes them,
+ * in normal operation and in recovery. Call {@link #decideStart} first after recovery. All times come from the log's
+ * clock.
  */
 public final class TransactionCoordinator {
     private final CoordinatorLimits limits;
@@ -40,7 +42,8 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Applies a record.
+     * Updates the in-memory state with a change that a {@code decide} method returned or that recovery read from
+     * storage.
      *
      * @throws IllegalStateException if it contradicts earlier records, meaning a corrupt log; the state is unchanged
      */
@@ -49,7 +52,8 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Decides to take over, under an epoch higher than any before, and to deliver every marker that may not have arrived.
+     * Returns the changes that start this coordinator: a higher coordinator epoch, and all unacknowledged end markers
+     * to resend.
      *
      * @return a decision whose outcome is the new coordinator epoch
      */
@@ -59,7 +63,8 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Decides a request to open a transactional id. An ongoing transaction is aborted first, and the client must retry.
+     * Returns the state changes and response for a request like Kafka's InitProducerId. An ongoing transaction is
+     * aborted first, and the client must retry.
      */
     public Decision<CoordinatorRecord, InitOutcome> decideInit(InitRequest request, long nowMs) {
         return ownership.decideInit(request, nowMs);
@@ -72,8 +77,9 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Decides to commit or abort the producer's transaction. The epoch is bumped even without participants, or a
-     * delayed duplicate request would end the next transaction. Clients skip this request if they wrote nothing.
+     * Returns the state changes and end markers that commit or abort the producer's transaction. The producer epoch is
+     * bumped even for an empty transaction, or a delayed duplicate request would end the next one. Clients skip this
+     * request if they wrote nothing.
      */
     public Decision<CoordinatorRecord, EndOutcome> decideEnd(
             ProducerIdentity producer, TransactionEnd end, long nowMs) {
@@ -81,8 +87,8 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Handles participants' acknowledgements of a durable marker; the last one completes the transaction. Unknown
-     * participants and duplicates are ignored.
+     * Returns the state changes for partitions or groups that have durably stored a transaction's end marker. The last
+     * such acknowledgement completes the transaction; duplicates and unknown participants are ignored.
      */
     public Decision<CoordinatorRecord, AcknowledgeOutcome> decideAcknowledged(
             TransactionKey transaction, Collection<? extends Participant> participants, long nowMs) {
@@ -90,10 +96,10 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Returns how to proceed after a participant rejected a marker. The state is unchanged: markers are resent until
-     * acknowledged.
+     * Returns how to proceed after a partition or group rejected an end marker. The state is unchanged: markers are
+     * resent until acknowledged.
      *
-     * @param view the state that the participant reported
+     * @param view the producer and coordinator epochs reported with the rejection
      */
     public AcknowledgeOutcome afterRefusal(TransactionKey transaction, ParticipantView view) {
         if (view.coordinatorEpoch() > state.coordinatorEpoch()) {
@@ -103,8 +109,8 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Decides to remove a deleted participant from all transactions. Call it only once the topic id has been removed
-     * from the topic list, never for a partition that is merely unreachable. Idempotent.
+     * Returns the state changes that remove a deleted partition or group from all transactions. Call it only once the
+     * topic id has been removed from the topic list, never for a partition that is merely unreachable. Idempotent.
      *
      * @return a decision whose outcome lists the transactions that this completes
      */
@@ -145,12 +151,18 @@ public final class TransactionCoordinator {
         return Decision.write(records, expired);
     }
 
-    /** Returns the markers of all decided transactions for everyone who has not acknowledged them; deliver them again. */
+    /**
+     * Returns the end markers to resend: one for each committing or aborting transaction, with the partitions and
+     * groups that have not acknowledged it.
+     */
     public List<WriteMarkers> undeliveredMarkers() {
         return state.undelivered(state.coordinatorEpoch());
     }
 
-    /** Returns the earliest deadline by scanning all ongoing transactions; empty if there are none. */
+    /**
+     * Returns the earliest time at which an ongoing transaction times out, by scanning them all; empty if there are
+     * none.
+     */
     public OptionalLong nextDeadlineMs() {
         return state.ongoing().stream()
                 .mapToLong(TransactionMetadata::deadlineMs)

@@ -11,15 +11,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The coordinator's state for one transactional id.
+ * The transaction coordinator's state for one transactional id.
  *
- * @param producer the current identity: that of the ongoing transaction's data, or the next one once the outcome is
- *     decided
- * @param ownerSinceEpoch the current owner's first epoch; all later epochs were also assigned to that owner
+ * @param producer the current producer id and epoch; the epoch is bumped as soon as a commit or abort starts
+ * @param ownerSinceEpoch the first epoch of the producer that now holds the transactional id; all later epochs were
+ *     also assigned to it
  * @param timeoutMs the transaction timeout
  * @param state the state of the latest transaction
- * @param participants the partitions and groups that need its marker
- * @param ended the outcome of the last decided transaction; null if there was none
+ * @param participants the partitions and groups that need its end marker
+ * @param ended the last commit or abort; null if there was none
  * @param sinceMs the start of the ongoing transaction, otherwise the id's last use; reset if the clock moves back past
  *     it
  */
@@ -41,10 +41,10 @@ public record TransactionMetadata(
     }
 
     /**
-     * The participants of a transaction.
+     * The partitions and consumer groups that a transaction writes to.
      *
      * @param all all that were added, except deleted partitions
-     * @param unacknowledged those that have not acknowledged the marker
+     * @param unacknowledged those that have not acknowledged the end marker
      */
     public record Participants(Set<Participant> all, Set<Participant> unacknowledged) {
         public static final Participants NONE = new Participants(Set.of(), Set.of());
@@ -80,7 +80,12 @@ public record TransactionMetadata(
         return sinceMs + timeoutMs;
     }
 
-    /** Returns the metadata of an id with a new owner or with its owner's next identity. */
+    /**
+     * Returns the metadata after a producer has initialized the transactional id and received {@code identity}, with no
+     * transaction open.
+     *
+     * @param ownerSince the first epoch that was assigned to that producer
+     */
     TransactionMetadata opened(ProducerIdentity identity, long ownerSince, long newTimeoutMs, long nowMs) {
         return new TransactionMetadata(
                 transactionalId,
@@ -93,14 +98,17 @@ public record TransactionMetadata(
                 nowMs);
     }
 
-    /** Returns the metadata with more participants; the transaction begins if none is ongoing. */
+    /** Returns a copy with partitions or groups added to the transaction, which begins if none is ongoing. */
     TransactionMetadata joinedBy(Set<Participant> added, long nowMs) {
         boolean begins = state != TransactionState.ONGOING;
         Participants before = begins ? Participants.NONE : participants;
         return with(TransactionState.ONGOING, before.with(added), begins ? nowMs : sinceMs);
     }
 
-    /** Returns the metadata with the decision made and the epoch raised. */
+    /**
+     * Returns a copy in state {@code PREPARE_COMMIT} or {@code PREPARE_ABORT}, according to {@code end}, with the
+     * producer epoch bumped.
+     */
     TransactionMetadata prepared(TransactionEnd end, EndedTransaction.Cause cause, long nowMs) {
         ProducerIdentity next = producer.next();
         return new TransactionMetadata(
@@ -114,7 +122,10 @@ public record TransactionMetadata(
                 nowMs);
     }
 
-    /** Returns the prepared transaction's metadata with fewer participants, completed if nobody is left to acknowledge. */
+    /**
+     * Returns a copy with {@code rest} as the partitions and groups of the committing or aborting transaction. The
+     * transaction is complete if all of them have acknowledged the end marker.
+     */
     TransactionMetadata progressed(Participants rest, long nowMs) {
         if (!rest.unacknowledged().isEmpty()) {
             return with(state, rest, sinceMs);
@@ -125,17 +136,23 @@ public record TransactionMetadata(
         return with(complete, Participants.NONE, nowMs);
     }
 
-    /** Returns the ongoing transaction's metadata with fewer participants. */
+    /**
+     * Returns a copy in which the ongoing transaction has only the partitions and groups in {@code rest}, after one was
+     * deleted.
+     */
     TransactionMetadata reduced(Participants rest) {
         return with(state, rest, sinceMs);
     }
 
-    /** Returns whether the clock has moved back past {@code sinceMs}, which would delay timeouts. */
+    /**
+     * Returns whether the clock has moved back before the transaction's start or the id's last use, which would delay
+     * timeouts.
+     */
     boolean isFromTheFuture(long nowMs) {
         return sinceMs > nowMs;
     }
 
-    /** Returns a copy with {@code sinceMs} reset to now. */
+    /** Returns a copy whose transaction timeout or idle time counts from {@code nowMs}. */
     TransactionMetadata agingFrom(long nowMs) {
         return with(state, participants, nowMs);
     }
@@ -145,13 +162,13 @@ public record TransactionMetadata(
                 transactionalId, producer, ownerSinceEpoch, timeoutMs, newState, newParticipants, ended, newSinceMs);
     }
 
-    /** Returns the marker of the prepared transaction. */
+    /** Returns the end marker for the transaction that is being committed or aborted. */
     EndMarker marker(int coordinatorEpoch) {
         EndedTransaction decided = decision();
         return new EndMarker(preparedTransaction(), decided.end(), coordinatorEpoch);
     }
 
-    /** Returns the key of the prepared transaction. */
+    /** Returns the producer id and epoch on the records of the transaction that is being committed or aborted. */
     TransactionKey preparedTransaction() {
         return new TransactionKey(producer.producerId(), decision().dataEpoch());
     }

@@ -15,9 +15,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides a transaction's state transitions, from its first participant to the last acknowledgement (KIP-890).
+ * Computes the coordinator's state changes for a transaction, from its first added partition or group to the last
+ * acknowledged end marker (KIP-890).
  *
- * <p>Confined to the coordinator's loop. Only reads the coordinator's state.
+ * <p>Confined to the log's event loop. Only reads the coordinator's state.
  */
 final class TransactionRules {
     private final CoordinatorState state;
@@ -49,7 +50,10 @@ final class TransactionRules {
                         List.of(new IdUpdated(metadata.joinedBy(participants, nowMs))), new AddOutcome.Listed());
     }
 
-    /** Returns whether the identity's transaction was aborted by its timeout and its owner still owns the id. */
+    /**
+     * Returns whether the transaction of {@code producer} was aborted at its timeout, and no other producer has taken
+     * over the transactional id since.
+     */
     private static boolean hasTimedOut(TransactionMetadata metadata, ProducerIdentity producer) {
         EndedTransaction ended = metadata.ended();
         return ended != null
@@ -73,7 +77,10 @@ final class TransactionRules {
                 state, metadata, end, EndedTransaction.Cause.OWNER, nowMs, new EndOutcome.Ended(producer.next()));
     }
 
-    /** Responds to a request for an already decided transaction, which succeeds only if the outcomes match. */
+    /**
+     * Responds to a commit or abort request with an old producer epoch. It succeeds only if that transaction was the
+     * last to end and ended as requested.
+     */
     private static EndOutcome respondToLateEnd(
             TransactionMetadata metadata, ProducerIdentity producer, TransactionEnd end) {
         EndedTransaction ended = metadata.ended();

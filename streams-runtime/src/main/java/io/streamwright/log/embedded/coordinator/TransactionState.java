@@ -5,19 +5,37 @@ import java.util.Set;
 
 /** The state of a transactional id's latest transaction. Stored by name. */
 public enum TransactionState {
-    /** Opened, with no transaction yet. Left when a participant is added, by an end request, or by expiry. */
+    /**
+     * A producer has initialized the transactional id but begun no transaction. Ends when a partition or group is
+     * added, on a commit or abort request, or when the id expires.
+     */
     EMPTY,
-    /** Data may be in the participants. Left by an end request, by a new owner or by the transaction timeout. */
+    /**
+     * A transaction is open and may have written records or offsets. Ends on a commit or abort request, when a producer
+     * initializes the transactional id, or at the timeout.
+     */
     ONGOING,
-    /** The decision to commit is durable, markers are being delivered. Left when every participant has acknowledged. */
+    /**
+     * The decision to commit is durable and end markers are being written. Ends when all partitions and groups have
+     * acknowledged theirs.
+     */
     PREPARE_COMMIT,
-    /** The decision to abort is durable, markers are being delivered. Left when every participant has acknowledged. */
+    /**
+     * The decision to abort is durable and end markers are being written. Ends when all partitions and groups have
+     * acknowledged theirs.
+     */
     PREPARE_ABORT,
-    /** Every participant knows of the commit. Left like {@link #EMPTY}. */
+    /**
+     * All partitions and groups of the transaction have acknowledged the commit marker. Ends when the transactional id
+     * is used again or expires.
+     */
     COMPLETE_COMMIT,
-    /** Every participant knows of the abort. Left like {@link #EMPTY}. */
+    /**
+     * All partitions and groups of the transaction have acknowledged the abort marker. Ends when the transactional id
+     * is used again or expires.
+     */
     COMPLETE_ABORT,
-    /** Expired. Never stored: its record removes the id. */
+    /** The transactional id has expired. This state is never stored, because the id is deleted instead. */
     DEAD;
 
     /** Returns the states that may follow. */
@@ -33,7 +51,10 @@ public enum TransactionState {
         };
     }
 
-    /** Returns whether the outcome is decided but not yet acknowledged by all participants. */
+    /**
+     * Returns whether a commit or abort has started, but not all partitions and groups have acknowledged its end
+     * marker.
+     */
     public boolean isPrepared() {
         return this == PREPARE_COMMIT || this == PREPARE_ABORT;
     }

@@ -11,11 +11,11 @@ import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends a batch in a transaction. There is no response: a failure is recorded in the transaction and prevents its
- * commit.
+ * A request to append a record batch in a transaction. There is no response: a failure is recorded in the transaction
+ * and prevents its commit.
  *
  * @param key the destination partition
- * @param batch a sealed batch, owned by the log from now on
+ * @param batch the encoded records, which the sender must no longer use
  */
 public record AppendBatch(WriterTransaction transaction, PartitionKey key, RecordBatch batch) implements LogRequest {
 

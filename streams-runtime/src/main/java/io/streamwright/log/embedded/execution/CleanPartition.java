@@ -13,12 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Applies a step that the cleaner has prepared on its own thread, unless the topic's settings or the partition's old
- * batches have changed since. It needs no sync: a crash can only undo whole steps, latest first.
+ * A request to apply one retention or compaction change that the cleaner thread has prepared. It is skipped if the
+ * topic's settings or the partition's old batches have changed since. It needs no sync: a crash can only undo whole
+ * changes, latest first.
  *
- * @param topic the settings that the step is based on
- * @param expected the checkpoint that it is based on
- * @param reply the new checkpoint; empty if the step was outdated
+ * @param topic the settings that the change is based on
+ * @param expected the partition's retention and compaction progress when the change was prepared
+ * @param reply the progress afterwards; empty if the change was skipped
  */
 public record CleanPartition(
         PartitionKey key,
@@ -35,7 +36,12 @@ public record CleanPartition(
         void apply(ProtocolExecutor log, PartitionId id);
     }
 
-    /** Deletes the batches before a batch boundary, which have the given size. */
+    /**
+     * Advances the log start offset for retention, deleting the batches before it.
+     *
+     * @param startOffset the new log start offset, at a batch boundary
+     * @param sizeBytes the total size of the deleted batches
+     */
     public record Expire(long startOffset, long sizeBytes) implements Step {
         @Override
         public void apply(ProtocolExecutor log, PartitionId id) {
@@ -46,7 +52,11 @@ public record CleanPartition(
         }
     }
 
-    /** Replaces batches of the given size with compacted ones that cover the same offsets. */
+    /**
+     * Replaces stored batches with compacted ones that cover the same offsets.
+     *
+     * @param replacedBytes the total size of the old batches
+     */
     public record Replace(List<RecordBatch> batches, long replacedBytes) implements Step {
         @Override
         public void apply(ProtocolExecutor log, PartitionId id) {

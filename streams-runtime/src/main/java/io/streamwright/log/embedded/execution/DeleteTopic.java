@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param reply completes when the deletion is durable
  */
 public record DeleteTopic(String name, CompletableFuture<@Nullable Void> reply) implements LogRequest {
-    /** A key of {@link StateTable#PARTITIONS} that keeps the ids of deleted topics from being reused. */
+    /**
+     * The key in {@link StateTable#PARTITIONS} under which the next unused topic id is stored, so that ids of deleted
+     * topics are not reused.
+     */
     static final String NEXT_TOPIC_ID = "next-topic-id";
 
     @Override

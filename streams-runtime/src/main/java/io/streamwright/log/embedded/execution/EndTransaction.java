@@ -12,9 +12,9 @@ public record EndTransaction(WriterTransaction transaction, TransactionEnd end, 
         implements LogRequest {
 
     /**
-     * Sent once the outcome is durable and, for a commit, visible.
+     * The response to a successful commit or abort, sent once it is durable and, for a commit, visible to readers.
      *
-     * @param next the identity for the writer's next transaction
+     * @param next the producer id and epoch for the writer's next transaction
      */
     public record Reply(TransactionEnd end, ProducerIdentity next, CommitResult result) {}
 

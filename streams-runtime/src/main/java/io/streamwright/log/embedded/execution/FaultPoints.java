@@ -13,38 +13,63 @@ public interface FaultPoints {
     void reached(FaultPoint point);
 
     /**
-     * A point at which a test may crash the process. Protocol steps are listed first, in order. The points around a
-     * storage write follow; they are reached for each step if steps are written one by one, otherwise once per loop
-     * iteration. "Stored" data survives a process crash, and "durable" data also a machine crash.
+     * A point at which a test may crash the process. The stages of a transaction are listed first, in order. The points
+     * around a storage write follow; they are reached for each stage with {@code WriteSteps.ONE_BY_ONE}, otherwise once
+     * per event loop iteration. "Stored" data survives a process crash, and "durable" data also a machine crash.
      */
     enum FaultPoint {
-        /** A participant was added but has no data yet. The addition is stored if steps are written one by one. */
+        /**
+         * A partition or group was added to a transaction but has none of its data yet. The addition is stored if each
+         * change is written separately.
+         */
         AFTER_LISTING,
-        /** The group holds offsets that wait for the transaction's end. They are stored if steps are written one by one. */
+        /** Consumer offsets were added to an open transaction. They are stored if each change is written separately. */
         AFTER_OFFSETS,
         /**
-         * A request, takeover or timeout is about to end a transaction. Its data is stored if steps are written one by
-         * one.
+         * A transaction is about to be ended by its producer, a newer producer or its timeout. Its data is stored if
+         * each change is written separately.
          */
         BEFORE_PREPARE,
-        /** The outcome is decided in memory but not stored. */
+        /** The coordinator has decided to commit or abort a transaction, but has not stored that decision. */
         PREPARE_DECIDED,
-        /** The outcome is decided and no marker is delivered yet. Durable if steps are written one by one. */
+        /**
+         * The coordinator has decided to commit or abort, but has sent no end marker yet. The decision is durable if
+         * each change is written separately.
+         */
         AFTER_PREPARE,
-        /** A marker is applied in memory but not stored. Earlier ones are stored if steps are written one by one. */
+        /**
+         * A partition or group has applied an end marker in memory but not stored it. Earlier markers are stored if
+         * each change is written separately.
+         */
         MARKER_DECIDED,
-        /** Only some markers are delivered. They are durable if steps are written one by one. */
+        /**
+         * Only some partitions and groups of a transaction have its end marker. Those markers are durable if each
+         * change is written separately.
+         */
         BETWEEN_MARKERS,
-        /** All markers are delivered and none is acknowledged. They are durable if steps are written one by one. */
+        /**
+         * All end markers of a transaction are delivered, but the coordinator has recorded no acknowledgement. The
+         * markers are durable if each change is written separately.
+         */
         BEFORE_COMPLETE,
-        /** Only some acknowledgements are durable. Reached only if steps are written one by one. */
+        /**
+         * The coordinator has durably stored only some acknowledgements of a transaction's end markers. Reached only if
+         * each change is written separately.
+         */
         BETWEEN_ACKNOWLEDGEMENTS,
-        /** The transaction is complete in memory; the last acknowledgement is not stored. */
+        /**
+         * The coordinator has completed the transaction in memory, but has not stored the last acknowledgement of an
+         * end marker.
+         */
         COMPLETE_DECIDED,
-        /** The transaction is complete but the client has no response yet. Durable if steps are written one by one. */
+        /**
+         * The transaction is complete but the client has no response yet. The completion is durable if each change is
+         * written separately.
+         */
         AFTER_COMPLETE,
         /**
-         * A coordinator has started but not resent any marker. Its epoch is durable if steps are written one by one.
+         * The transaction coordinator has started but not resent any end marker. Its new epoch is durable if each
+         * change is written separately.
          */
         AFTER_START,
         /** Batches or markers are about to be written. Nothing of this write is stored. */

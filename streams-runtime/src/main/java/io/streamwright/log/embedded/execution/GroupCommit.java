@@ -19,10 +19,10 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the changes of one loop iteration into one write. Changes are published and responses sent only after that
- * write.
+ * Collects the changes of one event loop iteration into one storage write. Only after that write do readers see the
+ * changes and clients get their responses.
  *
- * <p>Confined to the log's loop.
+ * <p>Confined to the log's event loop.
  */
 final class GroupCommit {
     private final LogStorage storage;
@@ -40,7 +40,7 @@ final class GroupCommit {
         this.faults = faults;
     }
 
-    /** Adds a batch or marker whose offset is already assigned. */
+    /** Adds a record batch or end marker, whose offset is already assigned, to the pending storage write. */
     void append(HostedPartition partition, RecordBatch batch) {
         write.append(partition.key(), batch);
         partition.count(batch);
@@ -48,17 +48,20 @@ final class GroupCommit {
         touched.add(partition);
     }
 
-    /** Adds a partition snapshot, for a change that cannot be recovered from batches. */
+    /**
+     * Includes a snapshot of the partition's state in the pending storage write, for a change that recovery cannot
+     * replay from record batches.
+     */
     void snapshot(HostedPartition partition) {
         partition.forceSnapshot();
         touched.add(partition);
     }
 
     /**
-     * Deletes the batches entirely before the log start offset, which must be published: readers take a missing batch
-     * above the published offset for damage.
+     * Deletes the batches that lie entirely before the log start offset. Readers must already see that offset, or they
+     * would report the missing batches as corruption.
      *
-     * @param exactBytes their size, if it is known
+     * @param exactBytes the total size of those batches, if it is known
      */
     void dropTrimmed(HostedPartition partition, OptionalLong exactBytes) {
         long startOffset = partition.state().startOffset();
@@ -87,12 +90,12 @@ final class GroupCommit {
         return offset[0];
     }
 
-    /** Returns the write, to add state records. */
+    /** Returns the pending storage write, to which callers add their changes. */
     StorageWrite write() {
         return write;
     }
 
-    /** Requires the write to be synced before its results are exposed. */
+    /** Requires the pending storage write to be synced to disk before readers see it or responses are sent. */
     void requireSync() {
         syncRequired = true;
     }
@@ -113,9 +116,9 @@ final class GroupCommit {
     }
 
     /**
-     * Writes and publishes the pending changes, then sends the responses.
+     * Writes the pending changes to storage, makes them visible to readers, then sends the queued responses.
      *
-     * @throws KafkaException if the write failed; nothing was published or sent
+     * @throws KafkaException if the write failed; nothing was made visible or sent
      */
     void flush() {
         touched.stream().filter(HostedPartition::isSnapshotDue).forEach(this::addSnapshot);
@@ -185,7 +188,11 @@ final class GroupCommit {
 
     private record Appended(HostedPartition partition, RecordBatch batch) {}
 
-    /** A pending request; {@code reply} is null if it needs no response. */
+    /**
+     * A request that waits for the storage write.
+     *
+     * @param reply sends its response; null if it needs none
+     */
     private record PendingReply(
             LogRequest request, @Nullable Runnable reply) {}
 }

@@ -9,12 +9,16 @@ import io.streamwright.log.embedded.read.PartitionVisibility;
 import io.streamwright.log.embedded.storage.PartitionKey;
 
 /**
- * A partition's protocol state, published view and snapshot schedule.
+ * A partition as the log's event loop holds it: its producer and transaction state, the view that readers use, and when
+ * to store the next snapshot of that state.
  *
- * <p>Confined to the log's loop.
+ * <p>Confined to that loop.
  */
 final class HostedPartition {
-    /** Bounds the batches that recovery replays per partition, apart from the last write. */
+    /**
+     * The number of appended batches after which the partition's state is stored again. Bounds the batches that
+     * recovery replays, apart from the last write.
+     */
     private static final int BATCHES_PER_SNAPSHOT = 1000;
 
     private static final long BYTES_PER_SNAPSHOT = 16L << 20;
@@ -44,14 +48,20 @@ final class HostedPartition {
         return view.key();
     }
 
-    /** Counts a batch that recovery would have to read. */
+    /**
+     * Counts an appended batch towards the partition's size and towards the thresholds for the next snapshot of its
+     * state.
+     */
     void count(RecordBatch batch) {
         usage = usage.plus(batch.sizeBytes(), batch.isControl() ? 0 : batch.maxTimestamp());
         batchesSinceSnapshot++;
         bytesSinceSnapshot += batch.sizeBytes();
     }
 
-    /** Forces a snapshot in the next write, for a change that cannot be recovered from batches. */
+    /**
+     * Makes the next storage write include a snapshot of the partition's state, for a change that recovery cannot
+     * replay from record batches.
+     */
     void forceSnapshot() {
         snapshotForced = true;
     }
@@ -62,7 +72,7 @@ final class HostedPartition {
                 || bytesSinceSnapshot >= BYTES_PER_SNAPSHOT;
     }
 
-    /** Returns whether recovery would have to read anything but the snapshot. */
+    /** Returns whether the partition has changed since the last snapshot of its state was stored. */
     boolean isAheadOfSnapshot() {
         return snapshotForced || batchesSinceSnapshot > 0;
     }

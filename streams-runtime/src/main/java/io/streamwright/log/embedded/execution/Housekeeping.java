@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the log's loop.
  */
 final class Housekeeping {
-    /** How late a timeout may be noticed. */
+    /** The interval between checks for timed-out transactions, and thus how late a timeout may be noticed. */
     static final long TIMEOUT_CHECK_MS = 100;
 
     private static final long EXPIRY_CHECK_MS = 60_000;
@@ -37,7 +37,10 @@ final class Housekeeping {
         return nowMs >= nextTimeoutCheckMs;
     }
 
-    /** Waits a while after a failure, instead of failing again at once. */
+    /**
+     * Delays the next timeout and expiry checks after a failure, so that they do not fail again at once. Does not
+     * block.
+     */
     void postpone(long nowMs) {
         nextTimeoutCheckMs = nowMs + PAUSE_AFTER_FAILURE_MS;
     }

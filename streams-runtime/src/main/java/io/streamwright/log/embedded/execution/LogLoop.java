@@ -31,14 +31,20 @@ public final class LogLoop {
     private final WriteSteps steps;
     private final FaultPoints faults;
     private final Mailbox<LogRequest> mailbox;
-    /** Bytes that may still be posted, in units of {@link LogRequest#SMALL_BYTES}; so it bounds the number of requests too. */
+    /**
+     * The free capacity of the request queue, one permit per {@link LogRequest#SMALL_BYTES}. It bounds both the size
+     * and the number of queued requests.
+     */
     private final Semaphore room;
 
     private final Owner owner = new Owner("log loop");
     private final TailCache tail;
     private final Housekeeping housekeeping;
     private final Set<String> members = new HashSet<>();
-    /** Null before the first iteration and after a failed one, when it must be rebuilt from storage. */
+    /**
+     * The in-memory state of transactions, topics and groups. Null before the first iteration and after a failed one,
+     * when it must be rebuilt from storage.
+     */
     private @Nullable LogState state;
 
     private boolean storageFailed;
@@ -47,11 +53,13 @@ public final class LogLoop {
     private volatile boolean closed;
 
     /**
-     * Creates a loop, which recovers its state in its first iteration.
+     * Creates an event loop, which recovers its state from storage in its first iteration.
      *
      * @param storage closed by {@link #close}
-     * @param topics where topics and partitions are published
-     * @param wakeup called on the posting thread after each post; must make the owner call {@link #step}
+     * @param topics where the loop makes topics and partitions visible to other threads
+     * @param steps whether a transaction's data, outcome and end markers may share one storage write
+     * @param wakeup called on the sender's thread after each request is queued; must make the loop's thread call {@link
+     *     #step}
      */
     public LogLoop(
             LogStorage storage,
@@ -107,10 +115,10 @@ public final class LogLoop {
     }
 
     /**
-     * Runs one iteration.
+     * Executes the queued requests and any due timeout checks, stores their changes and sends the responses.
      *
      * @param nowMs milliseconds since the epoch
-     * @return whether there was anything to do
+     * @return whether there were any requests
      */
     public boolean step(long nowMs) {
         if (stepping) {
@@ -208,8 +216,8 @@ public final class LogLoop {
     }
 
     /**
-     * Writes snapshots to speed up the next recovery. Then closes storage and rejects further requests, even if that
-     * write fails. Owning thread only.
+     * Closes storage and rejects further requests. First tries to store snapshots of the partitions' state, to speed up
+     * the next recovery. Only the loop's thread may call it.
      */
     public void close(long nowMs) {
         owner.check();

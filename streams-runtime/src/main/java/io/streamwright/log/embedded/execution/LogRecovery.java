@@ -34,10 +34,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Rebuilds the log's state from storage and publishes it.
+ * Rebuilds the embedded log's in-memory state from storage, making its topics and partitions visible to clients.
  *
- * <p>Runs on the log's loop at startup and after every failed write, so it must not depend on the order in which tables
- * were written.
+ * <p>Runs on the log's event loop at startup and after every failed write, so it must not depend on the order in which
+ * the state was written.
  */
 final class LogRecovery {
     private final LogStorage storage;
@@ -75,7 +75,10 @@ final class LogRecovery {
         return state;
     }
 
-    /** A topic that was stored without a UUID gets one, which is durable before any client sees it. */
+    /**
+     * Reads all topics from storage. A topic that was stored without a UUID gets one, which is durable before any
+     * client sees it.
+     */
     private List<StoredTopic> readTopics() {
         List<StoredTopic> all = new ArrayList<>();
         StorageWrite upgrades = new StorageWrite();
@@ -121,7 +124,10 @@ final class LogRecovery {
         return snapshot == null ? PartitionSnapshot.EMPTY : PartitionSnapshotCodec.decode(snapshot);
     }
 
-    /** Existing views are reused, because readers and writers hold references to them. */
+    /**
+     * Returns the partition's view from before this recovery, if any. It is reused because readers and writers hold
+     * references to it.
+     */
     private Optional<PartitionView> viewOf(PartitionKey key) {
         return topics.describe(key.topic()).map(spec -> topics.view(new TopicPartition(key.topic(), key.partition())));
     }

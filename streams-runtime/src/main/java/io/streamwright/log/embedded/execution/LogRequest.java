@@ -4,7 +4,7 @@ import org.apache.kafka.common.KafkaException;
 
 /** A client request to the log's loop. Immutable except for its response future, which the loop completes. */
 public interface LogRequest {
-    /** The size charged against the in-flight limit for a request without records. */
+    /** The size that a request without records counts towards the byte limit of the log's request queue. */
     int SMALL_BYTES = 256;
 
     /** Executes the request and queues its response in the current iteration. Called by the loop, in arrival order. */
@@ -16,7 +16,7 @@ public interface LogRequest {
      */
     void fail(KafkaException failure);
 
-    /** Returns how many bytes it keeps in memory while it waits. */
+    /** Returns how many bytes of memory this request takes while it is queued. */
     default int sizeBytes() {
         return SMALL_BYTES;
     }

@@ -6,7 +6,10 @@ import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 
-/** Opens a transactional id, ending any transaction that its previous owner left open. */
+/**
+ * A request to initialize a transactional producer, like Kafka's InitProducerId. It ends any transaction that is still
+ * open under the transactional id.
+ */
 public record OpenTransactionalId(InitRequest request, CompletableFuture<ProducerIdentity> reply)
         implements LogRequest {
 

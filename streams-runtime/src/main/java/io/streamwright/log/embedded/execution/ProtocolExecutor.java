@@ -30,12 +30,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies decisions to the state machines, adds their records to the iteration's write, and delivers markers.
+ * Applies state changes to the transaction coordinator, partitions and groups, adds them to the pending storage write,
+ * and delivers end markers.
  *
- * <p>All participants are local, so a decided transaction completes before the next request runs. Only a failed write
- * can leave one incomplete, and recovery completes it.
+ * <p>All partitions and groups are local, so a commit or abort completes before the next request runs. Only a failed
+ * write can leave one incomplete, and recovery completes it.
  *
- * <p>Used by the log's loop for one iteration.
+ * <p>Used by the log's event loop for one iteration.
  */
 public final class ProtocolExecutor {
     private final LogState state;
@@ -98,7 +99,10 @@ public final class ProtocolExecutor {
         return decision.outcome();
     }
 
-    /** Applies a coordinator decision, delivers its markers and returns its outcome. */
+    /**
+     * Applies the transaction coordinator's state changes in {@code decision}, delivers its end markers and returns its
+     * response.
+     */
     <O> O coordinate(Decision<CoordinatorRecord, O> decision) {
         if (decision.effects().isEmpty()) {
             decision.records().forEach(this::apply);
@@ -177,20 +181,29 @@ public final class ProtocolExecutor {
         }
     }
 
-    /** Like {@link #storeStep}, for a step of a commit or abort, which must also be synced. */
+    /**
+     * Requires the pending storage write to be synced, as each stage of a commit or abort must be. With {@code
+     * WriteSteps.ONE_BY_ONE}, also writes it now.
+     */
     private void writeStep() {
         groupCommit.requireSync();
         storeStep();
     }
 
-    /** Flushes the current step if steps are written one by one, as they would be over a network. */
+    /**
+     * Writes the pending changes to storage now if {@code WriteSteps.ONE_BY_ONE} is set, which imitates separate
+     * requests over a network.
+     */
     private void storeStep() {
         if (steps == WriteSteps.ONE_BY_ONE) {
             groupCommit.flush();
         }
     }
 
-    /** Adds a participant to the producer's transaction; must precede the participant's first data. */
+    /**
+     * Adds a partition or consumer group to the producer's transaction; must precede the transaction's first write to
+     * it.
+     */
     AddOutcome list(ProducerIdentity producer, Participant participant) {
         Decision<CoordinatorRecord, AddOutcome> decision =
                 state.coordinator().decideAdd(producer, Set.of(participant), nowMs);
@@ -220,9 +233,10 @@ public final class ProtocolExecutor {
     }
 
     /**
-     * Applies a partition's decision and returns its outcome.
+     * Applies the state changes in {@code decision} to a partition, adds them to the pending storage write and returns
+     * the decision's response.
      *
-     * @param data the batch to append; null for other decisions
+     * @param data the record batch if the decision is about an append; otherwise null
      */
     <O> O change(HostedPartition partition, Decision<PartitionRecord, O> decision, @Nullable RecordBatch data) {
         for (PartitionRecord record : decision.records()) {
@@ -273,7 +287,10 @@ public final class ProtocolExecutor {
         });
     }
 
-    /** Carries out a decision of a group and returns its outcome. */
+    /**
+     * Applies the state changes in {@code decision} to a consumer group, adds them to the pending storage write and
+     * returns the decision's response.
+     */
     <O> O change(GroupState group, Decision<GroupRecord, O> decision) {
         for (GroupRecord record : decision.records()) {
             group.apply(record);

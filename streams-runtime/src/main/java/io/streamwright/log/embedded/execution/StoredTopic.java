@@ -15,12 +15,13 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A topic as it is stored.
+ * The stored metadata of a topic in the embedded log.
  *
  * @param id identifies the topic within this log
- * @param uuid identifies it among all logs; {@link Uuid#ZERO_UUID} in a record that was stored without one
+ * @param uuid identifies it among all logs; {@link Uuid#ZERO_UUID} if it was stored without one
  * @param spec name, partitions and settings
- * @param isConfirmed false while it has cleanup settings from a release that ignored them
+ * @param isConfirmed whether its retention and compaction settings are enforced; false if a release that ignored them
+ *     stored them, until the user confirms them
  */
 public record StoredTopic(int id, Uuid uuid, TopicSpec spec, boolean isConfirmed) {
     private static final int VERSION = 1;

@@ -19,7 +19,7 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transaction state shared by a writer and the log's loop.
+ * An open transaction's first failure and written offsets, shared by its producer and the log's event loop.
  *
  * <p>Both access the failure, which is atomic; only the loop accesses the offsets.
  */
@@ -47,13 +47,19 @@ public final class WriterTransaction {
         return failure.get();
     }
 
-    /** Records a failed write; the first failure is kept. Loop only. */
+    /**
+     * Records a failed write, which prevents the commit; the first failure is kept. Called only by the log's event
+     * loop.
+     */
     void fail(KafkaException cause) {
         // Later requests may have been dropped since, so a retry cannot help: abort and redo the transaction.
         failure.compareAndSet(null, cause instanceof RetriableException ? incomplete(cause) : cause);
     }
 
-    /** Records that a request may not have reached the log; the first failure is kept. Writer only. */
+    /**
+     * Records that a request may not have reached the log, which prevents the commit; the first failure is kept. Called
+     * only by the producer's thread.
+     */
     public void failUnsent(Throwable cause) {
         failure.compareAndSet(null, incomplete(cause));
     }
@@ -65,7 +71,7 @@ public final class WriterTransaction {
                 cause);
     }
 
-    /** Notes that the transaction has records in a partition up to an offset. Loop only. */
+    /** Records the offset after the transaction's last record in a partition. Called only by the log's event loop. */
     void wrote(TopicPartition partition, long nextOffset) {
         nextOffsets.put(partition, nextOffset);
     }
@@ -91,7 +97,10 @@ public final class WriterTransaction {
         return outcome.error("offsets of group " + groupId + " in a transaction of " + transactionalId(), producer());
     }
 
-    /** Like a broker, reports a write with an old epoch as an invalid epoch rather than as fencing (KIP-588). */
+    /**
+     * Returns the exception for a failure to add a partition to the transaction before its first batch; null for a
+     * success. Like a broker, reports an old producer epoch as invalid rather than as fenced (KIP-588).
+     */
     public @Nullable KafkaException errorOfFirstBatch(AddOutcome outcome) {
         KafkaException error = errorOf(outcome);
         return error instanceof ProducerFencedException ? new InvalidProducerEpochException(error.getMessage()) : error;

@@ -7,9 +7,10 @@ public sealed interface CommitOutcome {
     record Committed() implements CommitOutcome {}
 
     /**
-     * The committer is not the group's member. A tool may commit only while the group is empty.
+     * The commit was rejected because it is not from the group's member. A non-member, such as an admin tool, may
+     * commit only while the group is empty.
      *
-     * @param memberId the committer's id; empty for a tool
+     * @param memberId the committer's id; empty for a non-member
      */
     record UnknownMember(String memberId) implements CommitOutcome {}
 

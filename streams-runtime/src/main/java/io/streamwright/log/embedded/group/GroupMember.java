@@ -7,7 +7,7 @@ package io.streamwright.log.embedded.group;
  * @param generation the member's generation; -1 for a non-member
  */
 public record GroupMember(String memberId, int generation) {
-    /** A non-member, such as a tool. */
+    /** Stands for a client that commits offsets without joining the group, such as an admin tool. */
     public static final GroupMember NONE = new GroupMember("", -1);
 
     public GroupMember {

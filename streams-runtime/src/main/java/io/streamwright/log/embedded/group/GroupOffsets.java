@@ -29,9 +29,9 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A group's offsets: those committed and those that wait for their transaction.
+ * A consumer group's committed offsets, with the offsets that are pending in open transactions.
  *
- * <p>Owner: the group's loop. Only the {@code apply} methods change it.
+ * <p>Confined to the log's event loop. Only the {@code apply} methods change it.
  */
 final class GroupOffsets {
     private final String groupId;
@@ -39,8 +39,8 @@ final class GroupOffsets {
     private final NavigableMap<Long, GroupProducer> producers = new TreeMap<>();
     private int coordinatorEpoch;
     /**
-     * The next number for ordering offset writes, above all in use. Recovery may lower it, since only the order
-     * matters.
+     * The sequence number for the next offset write, which tells the later of two writes. It is above all numbers in
+     * use; recovery may lower it, since only the order matters.
      */
     private long nextPosition;
 
@@ -110,7 +110,10 @@ final class GroupOffsets {
         return Decision.write(records, new MarkerOutcome.Ended());
     }
 
-    /** Returns records for the pending offsets that no later committed write has superseded (KAFKA-5247). */
+    /**
+     * Returns the state changes that commit a transaction's {@code pending} offsets, skipping partitions where an
+     * offset written later is already committed (KAFKA-5247).
+     */
     private List<OffsetCommitted> winners(Map<TopicPartition, WrittenOffset> pending) {
         return pending.entrySet().stream()
                 .filter(entry -> {

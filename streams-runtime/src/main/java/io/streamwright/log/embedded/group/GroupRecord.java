@@ -18,7 +18,7 @@ public sealed interface GroupRecord {
     /** Returns the storage key, unique across groups; a record replaces the previous one with the same key. */
     String key();
 
-    /** Returns whether storage may drop the key altogether. */
+    /** Returns whether this record deletes the stored record with the same key, instead of replacing it. */
     default boolean isTombstone() {
         return false;
     }
@@ -43,7 +43,10 @@ public sealed interface GroupRecord {
         }
     }
 
-    /** A higher coordinator epoch was seen. */
+    /**
+     * The group received an end marker with a higher transaction coordinator epoch, and rejects markers with lower
+     * epochs from now on.
+     */
     record CoordinatorSeen(String groupId, int coordinatorEpoch) implements GroupRecord {
         @Override
         public String key() {
@@ -144,11 +147,11 @@ public sealed interface GroupRecord {
     record WrittenOffset(OffsetAndMetadata offset, long position) {}
 
     /**
-     * A group's state for one producer.
+     * A consumer group's state for one producer that commits its offsets in transactions.
      *
-     * @param epoch the lowest epoch that may add offsets; the open transaction's epoch, if there is one
+     * @param epoch the lowest producer epoch that may add offsets; while a transaction is open, the epoch that it uses
      * @param isOpen whether a transaction is open
-     * @param nextSequence the expected number of the next request in that epoch
+     * @param nextSequence the sequence number expected on the next request to add offsets in that epoch
      * @param pending the open transaction's offsets
      * @param lastWriteMs when it last added offsets or ended a transaction
      */

@@ -44,7 +44,8 @@ public final class GroupState {
     // ---- membership
 
     /**
-     * Decides a join request. A rejoin also starts a new generation.
+     * Returns the state change and response for a request to join the group, which is rejected if it has another
+     * member. A rejoin also starts a new generation.
      *
      * @param newMemberId not empty, and never used by another member
      */
@@ -106,7 +107,10 @@ public final class GroupState {
         return Decision.write(offsets.commitRecords(committed), new CommitOutcome.Committed());
     }
 
-    /** Decides a marker's effect: a commit applies pending offsets unless superseded, and an abort drops them. */
+    /**
+     * Returns the state changes for a transaction's end marker. A commit applies the transaction's offsets, unless ones
+     * written later are already committed; an abort drops them.
+     */
     public Decision<GroupRecord, MarkerOutcome> decideMarker(EndMarker marker, long nowMs) {
         return offsets.decideMarker(marker, nowMs);
     }
@@ -133,7 +137,8 @@ public final class GroupState {
     // ---- state
 
     /**
-     * Applies a record.
+     * Updates the group's in-memory state with a change that a {@code decide} method returned or that recovery read
+     * from storage.
      *
      * @throws IllegalStateException if it contradicts earlier records, meaning a corrupt log; the state is unchanged
      */
@@ -220,7 +225,10 @@ public final class GroupState {
         return offsets.committed();
     }
 
-    /** Returns whether this identity's transaction is open here, so that the coordinator need not be asked. */
+    /**
+     * Returns whether the producer has an open transaction in this group at this epoch, so that the coordinator need
+     * not add the group to it again.
+     */
     public boolean isOpen(ProducerIdentity producer) {
         return offsets.isOpen(producer);
     }
@@ -230,7 +238,7 @@ public final class GroupState {
         return offsets.producers();
     }
 
-    /** Returns the highest coordinator epoch seen. */
+    /** Returns the highest transaction coordinator epoch of the end markers that this group has applied. */
     public int coordinatorEpoch() {
         return offsets.coordinatorEpoch();
     }

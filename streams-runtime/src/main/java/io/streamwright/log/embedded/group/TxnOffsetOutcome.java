@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 /** A group's response to a transactional offset commit. */
 public sealed interface TxnOffsetOutcome {
 
-    /** Returns the exception that a Kafka client would throw; null for a success. */
+    /**
+     * Returns the exception that a Kafka client would throw; null for a success.
+     *
+     * @param request describes the request in the error message
+     */
     default @Nullable KafkaException error(String request, ProducerIdentity producer) {
         return null;
     }
@@ -38,7 +42,10 @@ public sealed interface TxnOffsetOutcome {
         }
     }
 
-    /** An earlier request is missing. */
+    /**
+     * The offsets were rejected because an earlier offset request of the transaction, number {@code expectedSequence},
+     * has not arrived.
+     */
     record OutOfOrder(int expectedSequence) implements TxnOffsetOutcome {
         @Override
         public KafkaException error(String request, ProducerIdentity producer) {

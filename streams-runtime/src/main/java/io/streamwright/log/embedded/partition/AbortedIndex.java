@@ -8,16 +8,19 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The aborted transactions of one partition, in marker order.
+ * The aborted transactions of one partition, in the order of their abort markers.
  *
- * <p>Immutable, so readers on other threads may keep it. Transaction keys are never reused, so a batch is aborted if
- * and only if the index contains its producer id and epoch.
+ * <p>Immutable, so readers on other threads may keep it. No two transactions share a producer id and epoch, so a batch
+ * is aborted if and only if the index contains its producer id and epoch.
  */
 public final class AbortedIndex {
     public static final AbortedIndex EMPTY = of(List.of());
 
     private final Map<TransactionKey, AbortedTransaction> older;
-    /** The newest entries, up to about the square root of the total. Most additions copy only this map. */
+    /**
+     * The most recently aborted transactions, up to about the square root of the total. They are kept apart so that
+     * most additions copy only this small map.
+     */
     private final Map<TransactionKey, AbortedTransaction> recent;
 
     private AbortedIndex(
@@ -26,7 +29,7 @@ public final class AbortedIndex {
         this.recent = recent;
     }
 
-    /** Makes an index of transactions in the order of their markers. */
+    /** Creates an index of {@code transactions}, which must be in the order of their abort markers. */
     public static AbortedIndex of(Collection<AbortedTransaction> transactions) {
         return new AbortedIndex(byKey(transactions.stream()), Map.of());
     }
@@ -46,7 +49,10 @@ public final class AbortedIndex {
         return older.isEmpty() && recent.isEmpty();
     }
 
-    /** Returns the transactions that touch {@code [startOffset, endOffset)}, in the order of their markers. */
+    /**
+     * Returns the aborted transactions that overlap {@code [startOffset, endOffset)}, in the order of their abort
+     * markers.
+     */
     public List<AbortedTransaction> between(long startOffset, long endOffset) {
         return stream()
                 .filter(aborted -> aborted.lastOffset() >= startOffset && aborted.firstOffset() < endOffset)

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 /** A partition's response to an append. */
 public sealed interface AppendOutcome {
 
-    /** Returns the exception that a Kafka client would throw; null for a success. */
+    /**
+     * Returns the exception that a Kafka client would throw; null for a success.
+     *
+     * @param request describes the request in the error message
+     */
     default @Nullable KafkaException error(String request, ProducerIdentity producer) {
         return null;
     }

@@ -19,15 +19,21 @@ public record CleanerCheckpoint(
     public static final CleanerCheckpoint NEW = new CleanerCheckpoint(0, 0, true, 0, 0, new Tombstones(0, 0, 0));
 
     /**
-     * The schedule of tombstone removal.
+     * Tracks which tombstones compaction has removed from a partition, and which it removes next.
      *
-     * @param horizon tombstones below it may have been removed
+     * @param horizon the offset below which tombstones may have been removed
      * @param nextHorizon the offset after the tombstones that are removed next; 0 if there are none
-     * @param sinceMs when those had been compacted, and therefore committed
+     * @param sinceMs when their retention time started: at a compaction that kept them, by which time they were
+     *     committed
      */
     public record Tombstones(long horizon, long nextHorizon, long sinceMs) {}
 
-    /** Returns the checkpoint after the batches before a log start offset were deleted. */
+    /**
+     * Returns a copy that records the deletion of the batches before {@code startOffset}.
+     *
+     * @param bytes the total size of those batches
+     * @param isExact false if that size is an estimate
+     */
     public CleanerCheckpoint dropped(long startOffset, long bytes, boolean isExact) {
         return new CleanerCheckpoint(
                 startOffset,
@@ -43,8 +49,8 @@ public record CleanerCheckpoint(
     }
 
     /**
-     * Returns the checkpoint after an unfinished compaction has removed some bytes. They are deducted from the
-     * compacted bytes, so an interrupted compaction stays due.
+     * Returns a copy that records that a running compaction has freed {@code bytes}. They are deducted from the size of
+     * the already compacted part, so that an interrupted compaction stays due.
      */
     public CleanerCheckpoint shrunkBy(long bytes) {
         return new CleanerCheckpoint(

@@ -6,16 +6,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to a partition's state: a batch header or a housekeeping action.
+ * A change to a partition's state: an appended batch or end marker, a new log start offset, or the expiry of producers.
  *
- * <p>Recovery loads a snapshot and replays the headers of later batches. Housekeeping records are not stored as
- * batches, so each requires a new snapshot in the same write.
+ * <p>Recovery loads a snapshot of the state and replays the headers of later batches. Start offsets and expiries are
+ * not stored as batches, so each requires a new snapshot in the same write.
  */
 public sealed interface PartitionRecord {
 
     <R extends @Nullable Object> R match(Cases<R> cases);
 
-    /** Returns whether it is one of the partition's batches; otherwise it has to be stored as part of a snapshot. */
+    /**
+     * Returns whether this change is stored as a data batch or end marker. Any other change must be stored in a
+     * snapshot of the partition's state.
+     */
     boolean isBatch();
 
     /**

@@ -3,12 +3,13 @@ package io.streamwright.log.embedded.partition;
 import java.util.List;
 
 /**
- * A partition's full state at an end offset, from which recovery replays batch headers.
+ * A partition's producer and transaction state as of {@code endOffset}, stored so that recovery replays only later
+ * batches.
  *
- * @param coordinatorEpoch the highest coordinator epoch seen
+ * @param coordinatorEpoch the highest coordinator epoch seen in an end marker
  * @param producers producer states, sorted by producer id
  * @param open open transactions, sorted by first offset
- * @param aborted aborted transactions in marker order
+ * @param aborted aborted transactions, in the order of their abort markers
  */
 public record PartitionSnapshot(
         long startOffset,

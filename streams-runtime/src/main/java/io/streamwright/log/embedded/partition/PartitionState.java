@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionState {
     private final PartitionId id;
     private final NavigableMap<Long, ProducerState> producers = new TreeMap<>();
-    /** At most one per producer id. Insertion order is first-offset order. */
+    /** The open transactions by producer id, in the order of their first offsets. */
     private final Map<Long, OpenTransaction> open = new LinkedHashMap<>();
 
     private AbortedIndex aborted;
@@ -141,7 +141,8 @@ public final class PartitionState {
     // ---- state
 
     /**
-     * Applies a record.
+     * Updates the partition's in-memory state with a change that a {@code decide} method returned or that recovery read
+     * from storage.
      *
      * @throws IllegalStateException if it contradicts earlier records, meaning a corrupt log; the state is unchanged
      */
@@ -216,7 +217,10 @@ public final class PartitionState {
         aborted = aborted.from(offset);
     }
 
-    /** Shrinks the aborted index after compaction has removed all aborted records before an offset. No decision depends on it. */
+    /**
+     * Forgets the aborted transactions that ended before {@code cleanOffset}, after compaction has removed their
+     * records. This does not affect how requests are validated.
+     */
     public void forgetAbortedBefore(long cleanOffset) {
         aborted = aborted.from(cleanOffset);
     }
@@ -235,7 +239,7 @@ public final class PartitionState {
         return id;
     }
 
-    /** Returns the first offset still held. */
+    /** Returns the log start offset. */
     public long startOffset() {
         return startOffset;
     }
@@ -253,7 +257,10 @@ public final class PartitionState {
         return open.isEmpty() ? endOffset : open.values().iterator().next().firstOffset();
     }
 
-    /** Returns whether this identity's transaction has data here and no marker, so that the coordinator need not be asked. */
+    /**
+     * Returns whether the producer has an open transaction in this partition at this epoch, so that the coordinator
+     * need not add the partition to it again.
+     */
     public boolean isOpen(ProducerIdentity producer) {
         OpenTransaction opened = open.get(producer.producerId());
         return opened != null && opened.transaction().equals(producer.transaction());

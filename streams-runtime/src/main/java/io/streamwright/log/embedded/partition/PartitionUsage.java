@@ -18,8 +18,10 @@ public record PartitionUsage(long appendedBytes, long maxTimestamp, CleanerCheck
     private static final long ESTIMATED_RECORD_BYTES = 100;
 
     /**
-     * Estimates the figures for a snapshot that was stored without them. A reset used to empty changelogs instead of
-     * deleting them, so a store that is behind the log start offset must be rebuilt.
+     * Estimates the size and cleaner progress of a partition that an earlier release stored without them.
+     *
+     * <p>Tombstones below the log start offset count as removed, so that a state store behind that offset is rebuilt:
+     * an application reset used to empty changelogs instead of deleting them.
      */
     public static PartitionUsage estimate(PartitionSnapshot snapshot) {
         return new PartitionUsage(

@@ -55,7 +55,9 @@ public record ProducerState(long producerId, long epoch, List<RememberedBatch> b
         return new ProducerState(producerId, epoch, next, Math.max(lastWriteMs, batch.appendedAtMs()));
     }
 
-    /** Returns the state after a marker. */
+    /**
+     * Returns the producer's state after a commit or abort marker, which fences the epoch that the transaction used.
+     */
     ProducerState with(EndMarker marker, long appendedAtMs) {
         long nextEpoch = marker.transaction().nextEpoch();
         long writeMs = Math.max(lastWriteMs, appendedAtMs);
@@ -74,7 +76,10 @@ public record ProducerState(long producerId, long epoch, List<RememberedBatch> b
         return batches.isEmpty() ? 0 : batches.get(batches.size() - 1).nextSequence();
     }
 
-    /** Returns the remembered batch that the request repeats. */
+    /**
+     * Returns the recent batch that the request duplicates, judging by sequence number and record count; empty if there
+     * is none.
+     */
     Optional<RememberedBatch> find(AppendRequest request) {
         return batches.stream()
                 .filter(batch ->

@@ -3,13 +3,14 @@ package io.streamwright.log.embedded.protocol;
 import java.util.List;
 
 /**
- * A state machine's decision on a request, not yet applied.
+ * The state changes and response that the transaction coordinator, a partition or a group has computed for a request,
+ * not yet applied.
  *
- * <p>The executor applies the records in order and writes them atomically. Effects and outcome must not become visible
- * before the records are durable. If the write fails, the state machine is rebuilt from storage.
+ * <p>The caller applies the changes in order and writes them atomically. End markers and response must not become
+ * visible before the changes are durable. If the write fails, the state is rebuilt from storage.
  *
  * @param records the state changes in order; may be empty
- * @param effects the markers to deliver
+ * @param effects the end markers to deliver
  * @param outcome the response
  */
 public record Decision<R, O>(List<R> records, List<WriteMarkers> effects, O outcome) {
@@ -18,12 +19,15 @@ public record Decision<R, O>(List<R> records, List<WriteMarkers> effects, O outc
         effects = List.copyOf(effects);
     }
 
-    /** Makes a decision that changes nothing. */
+    /** Returns a decision that only responds with {@code outcome} and changes no state. */
     public static <R, O> Decision<R, O> reply(O outcome) {
         return new Decision<>(List.of(), List.of(), outcome);
     }
 
-    /** Returns a decision with state changes but no markers. */
+    /**
+     * Returns a decision that makes the state changes in {@code records} and responds with {@code outcome}, without
+     * sending end markers.
+     */
     public static <R, O> Decision<R, O> write(List<R> records, O outcome) {
         return new Decision<>(records, List.of(), outcome);
     }

@@ -1,12 +1,12 @@
 package io.streamwright.log.embedded.protocol;
 
 /**
- * Tells a participant a transaction's outcome.
+ * Tells a partition or consumer group that a transaction was committed or aborted.
  *
- * <p>It identifies the exact transaction rather than just a higher epoch, so a delayed marker cannot end a later
- * transaction.
+ * <p>It identifies the exact transaction rather than just a higher producer epoch, so a delayed marker cannot end a
+ * later transaction.
  *
- * @param coordinatorEpoch the sender's epoch; participants reject it if they have seen a higher one
+ * @param coordinatorEpoch the sending coordinator's epoch; recipients reject the marker if they have seen a higher one
  */
 public record EndMarker(TransactionKey transaction, TransactionEnd end, int coordinatorEpoch) {
     public EndMarker {

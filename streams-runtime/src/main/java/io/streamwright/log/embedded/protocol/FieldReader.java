@@ -10,7 +10,7 @@ public final class FieldReader {
     private int position;
 
     /**
-     * Reads a record's version and kind.
+     * Starts decoding a stored metadata record by reading its first two bytes, the format version and the record type.
      *
      * @param what describes the record in error messages
      * @throws UnreadableRecordException if the version is not {@code knownVersion}
@@ -51,7 +51,7 @@ public final class FieldReader {
         throw new UnreadableRecordException(what + " holds a number of more than 64 bits before byte " + position);
     }
 
-    /** Returns a number that is not negative. */
+    /** Reads a varint, which must be between 0 and {@code Integer.MAX_VALUE}. */
     public int readInt() {
         long value = readLong();
         if (value < 0 || value > Integer.MAX_VALUE) {
@@ -61,7 +61,7 @@ public final class FieldReader {
         return (int) value;
     }
 
-    /** Returns a number of elements that follow, each of at least one byte. */
+    /** Reads the length of a collection or string, and checks that at least one byte per element is left. */
     public int readCount() {
         int count = readInt();
         if (count > bytes.length - position) {
@@ -82,7 +82,7 @@ public final class FieldReader {
         return value;
     }
 
-    /** Returns the constant whose name follows. */
+    /** Reads a string and returns the enum constant of that name. */
     public <E extends Enum<E>> E readEnum(Class<E> type) {
         String name = readString();
         for (E constant : type.getEnumConstants()) {

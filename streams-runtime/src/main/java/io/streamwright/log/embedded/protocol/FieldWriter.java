@@ -3,7 +3,7 @@ package io.streamwright.log.embedded.protocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Encodes the fields of a state record in sequence, with numbers as varints. Not thread-safe. */
+/** Encodes a record of the embedded log's metadata field by field, with numbers as varints. Not thread-safe. */
 public final class FieldWriter {
     private byte[] bytes = new byte[64];
     private int length;

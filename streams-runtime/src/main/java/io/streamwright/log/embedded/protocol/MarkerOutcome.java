@@ -3,15 +3,20 @@ package io.streamwright.log.embedded.protocol;
 /** A partition's or consumer group's response to a transaction's end marker. */
 public sealed interface MarkerOutcome {
 
-    /** Returns whether the participant has ended the transaction, now or before, so that it counts as acknowledged. */
+    /**
+     * Returns whether the partition or group has applied the end marker, now or before, so that it need not be resent.
+     */
     default boolean isAcknowledgement() {
         return this instanceof Ended || this instanceof AlreadyEnded;
     }
 
-    /** The marker is recorded and its transaction is closed here. */
+    /** The partition or group has applied the end marker, which ends the transaction there. */
     record Ended() implements MarkerOutcome {}
 
-    /** The transaction was closed here before: a success, and nothing is recorded a second time. */
+    /**
+     * The transaction had already ended in this partition or group. This counts as a success, and the end marker is not
+     * written again.
+     */
     record AlreadyEnded() implements MarkerOutcome {}
 
     /**
@@ -20,6 +25,9 @@ public sealed interface MarkerOutcome {
      */
     record OtherTransactionOpen(ParticipantView view) implements MarkerOutcome {}
 
-    /** The participant has seen a newer coordinator epoch: nothing is recorded, and the sender is fenced. */
+    /**
+     * The partition or group rejected the end marker because it has seen a higher coordinator epoch: the sending
+     * coordinator is fenced.
+     */
     record StaleCoordinator(ParticipantView view) implements MarkerOutcome {}
 }

@@ -3,10 +3,11 @@ package io.streamwright.log.embedded.protocol;
 import java.util.OptionalLong;
 
 /**
- * A participant's state for a producer, returned with a rejection.
+ * The epochs that a partition or consumer group knows for a producer, returned when it rejects a write or an end
+ * marker.
  *
- * @param producerEpoch the lowest epoch that may write; empty if the producer is unknown
- * @param openEpoch the data epoch of the producer's open transaction; empty if there is none
+ * @param producerEpoch the lowest producer epoch that may write; empty if the producer is unknown
+ * @param openEpoch the producer epoch that the open transaction writes with; empty if none is open
  * @param coordinatorEpoch the highest coordinator epoch seen
  */
 public record ParticipantView(OptionalLong producerEpoch, OptionalLong openEpoch, int coordinatorEpoch) {}

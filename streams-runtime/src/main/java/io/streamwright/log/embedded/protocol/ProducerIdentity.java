@@ -1,12 +1,13 @@
 package io.streamwright.log.embedded.protocol;
 
 /**
- * Identity under which one owner of a transactional id writes (KIP-98).
+ * The producer id and epoch with which a transactional producer writes (KIP-98).
  *
  * <p>Epochs have 64 bits, so they never run out and a producer id lives as long as its transactional id.
  *
  * @param producerId assigned by the coordinator; never assigned again
- * @param epoch raised by one at every end of a transaction and at every change of owner; a lower epoch is fenced
+ * @param epoch raised by one at every commit or abort, and when a new producer takes over the transactional id; a lower
+ *     epoch is fenced
  */
 public record ProducerIdentity(long producerId, long epoch) {
     public ProducerIdentity {
@@ -15,7 +16,10 @@ public record ProducerIdentity(long producerId, long epoch) {
         }
     }
 
-    /** Returns the transaction whose data carries this identity. */
+    /**
+     * Returns the key of the one transaction that writes with this producer id and epoch; each transaction uses a new
+     * epoch.
+     */
     public TransactionKey transaction() {
         return new TransactionKey(producerId, epoch);
     }

@@ -14,7 +14,7 @@ public record TransactionKey(long producerId, long dataEpoch) {
         }
     }
 
-    /** Returns the identity that data of this transaction carries. */
+    /** Returns the producer id and epoch with which this transaction's records are written. */
     public ProducerIdentity identity() {
         return new ProducerIdentity(producerId, dataEpoch);
     }

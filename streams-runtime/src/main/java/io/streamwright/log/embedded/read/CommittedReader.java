@@ -20,9 +20,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * Reads partitions of the embedded log up to their last stable offset.
+ * A read-committed consumer of the embedded log, which reads partitions up to their last stable offset.
  *
- * <p>Owner: the thread that uses it first; {@link #wakeup} and {@link #close} may be called from any thread.
+ * <p>Confined to the thread that uses it first; {@link #wakeup} and {@link #close} may be called from any thread.
  */
 public final class CommittedReader implements LogReader {
     private final PublishedTopics topics;
@@ -39,7 +39,10 @@ public final class CommittedReader implements LogReader {
     // Volatile: set by wakeup() before it raises the signal, cleared by the owner.
     private volatile boolean wakeupRequested;
 
-    /** Creates a reader without partitions, which reads from storage on a tail cache miss. */
+    /**
+     * Creates a reader with no assigned partitions. It reads batches from {@code storage} unless they are still cached
+     * in memory.
+     */
     public CommittedReader(PublishedTopics topics, LogStorage storage, ReaderOptions options, Clock clock) {
         this.topics = topics;
         this.storage = storage;

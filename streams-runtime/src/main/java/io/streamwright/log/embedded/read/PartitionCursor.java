@@ -66,7 +66,8 @@ final class PartitionCursor {
     }
 
     /**
-     * Adds visible records from the current position to the list, and advances the position.
+     * Adds committed records from the current position to {@code target} until {@code budget} is used up, and advances
+     * the position.
      *
      * @throws OffsetOutOfRangeException if the position is outside the log; it is left unchanged
      */

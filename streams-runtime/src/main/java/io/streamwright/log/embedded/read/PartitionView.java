@@ -10,10 +10,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The readers' view of one partition.
+ * The part of a partition that the log's event loop shares with reader threads: its readable offsets and cached recent
+ * batches.
  *
- * <p>Thread-safe, with the log's loop as the only writer. Batches are stored and cached before the volatile visibility
- * field is updated, so a reader that reads that field first finds every visible batch.
+ * <p>Thread-safe, with that loop as the only writer. Batches are stored and cached before the volatile offsets are
+ * updated, so a reader that reads the offsets first finds every visible batch.
  */
 public final class PartitionView {
     private final PartitionKey key;
@@ -35,7 +36,10 @@ public final class PartitionView {
         return visible;
     }
 
-    /** Makes more of the partition visible and wakes readers that have something new. Loop only. */
+    /**
+     * Replaces the offsets and aborted transactions that readers see, and wakes the readers if the last stable offset
+     * has moved. Called only by the log's event loop.
+     */
     public void publish(PartitionVisibility next) {
         boolean moved = next.stableOffset() != visible.stableOffset();
         visible = next;
@@ -48,7 +52,10 @@ public final class PartitionView {
         return deleted;
     }
 
-    /** Set before the batches are deleted, so that readers do not report them as corrupt. Loop only. */
+    /**
+     * Sets whether the partition is deleted, and wakes its readers. The log's event loop, the only caller, does so
+     * before it deletes the batches, so that readers do not report corruption.
+     */
     public void setDeleted(boolean isDeleted) {
         deleted = isDeleted;
         readers.forEach(PartitionCursor::wake);
@@ -59,7 +66,7 @@ public final class PartitionView {
         return readers.stream().anyMatch(reader -> reader.isBefore(offset));
     }
 
-    /** Removes the cached batches that start before an offset. Loop only. */
+    /** Removes the cached batches that start before an offset. Called only by the log's event loop. */
     public void evictBefore(long offset) {
         tail.headMap(offset).clear();
     }

@@ -7,11 +7,12 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A topic as clients see it.
+ * A topic of the embedded log as clients see it.
  *
- * @param policy the cleanup that is in effect
- * @param unconfirmed the cleanup settings that are not in effect yet
- * @param views one for each partition, in order
+ * @param policy the retention and compaction that are in effect
+ * @param unconfirmed cleanup settings that an earlier release stored but ignored; not in effect until the user confirms
+ *     them
+ * @param views the readable offsets and cached batches of each partition, in order
  */
 public record PublishedTopic(
         TopicSpec spec, Uuid id, CleanupPolicy policy, Map<String, String> unconfirmed, List<PartitionView> views) {

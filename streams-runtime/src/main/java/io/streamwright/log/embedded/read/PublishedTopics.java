@@ -23,12 +23,12 @@ public final class PublishedTopics {
         this.location = location;
     }
 
-    /** Makes a topic visible. Loop only. */
+    /** Makes a topic visible to clients, replacing any of the same name. Called only by the log's event loop. */
     public void add(PublishedTopic topic) {
         topics.put(topic.spec().name(), topic);
     }
 
-    /** Removes a topic and fails its readers. Loop only. */
+    /** Removes a topic, so that its readers fail on their next fetch. Called only by the log's event loop. */
     public void remove(PublishedTopic topic) {
         topics.remove(topic.spec().name());
         topic.views().forEach(view -> view.setDeleted(true));

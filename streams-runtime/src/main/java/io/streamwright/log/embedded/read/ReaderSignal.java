@@ -20,7 +20,10 @@ final class ReaderSignal {
         }
     }
 
-    /** Clears the signal. Later reads see the changes that raised it. */
+    /**
+     * Resets the signal before the reader checks for records. That check sees all changes that were signalled before
+     * this call.
+     */
     void clear() {
         raised = false;
     }

@@ -5,9 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Bounds the recent batches cached by all partition views, evicting the oldest first.
+ * Limits the total memory of the recently written batches that all partitions cache for readers, evicting the oldest
+ * first.
  *
- * <p>Confined to the log's loop.
+ * <p>Confined to the log's event loop.
  */
 public final class TailCache {
     /** The overhead per cached batch: the batch object, its map entry and its queue entry. */

@@ -22,10 +22,11 @@ public final class TimeSearch {
     private TimeSearch() {}
 
     /**
-     * Returns each partition's first offset with a timestamp at or after {@code timeMs}, or its end if there is none.
+     * Returns each partition's first offset with a timestamp at or after {@code timeMs}, or its last stable offset if
+     * there is none.
      *
-     * @param reader a reader without partitions, which the caller closes
-     * @param topics the same log
+     * @param reader scans the partitions; must have none assigned, and is closed by the caller
+     * @param topics provides the start and last stable offsets of the log that {@code reader} reads
      */
     public static Map<TopicPartition, Long> find(
             LogReader reader, LogTopics topics, Collection<TopicPartition> partitions, long timeMs) {

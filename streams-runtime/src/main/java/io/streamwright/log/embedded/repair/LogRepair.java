@@ -43,7 +43,8 @@ public final class LogRepair {
     }
 
     /**
-     * Repairs a log that is not open, without changing it.
+     * Copies the readable data of the damaged log in {@code directory} into a new log. The damaged log must not be
+     * open, and is not changed.
      *
      * @param target a missing or empty directory for the new log
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the directory is in use or has no log, or
@@ -83,7 +84,10 @@ public final class LogRepair {
         return new RepairReport(topics.size(), records, losses);
     }
 
-    /** A topic whose record is lost is still known by the snapshots of its partitions. */
+    /**
+     * Returns the topics of the damaged log. A topic whose metadata is lost is inferred from the stored state of its
+     * partitions, and named {@code recovered-ID}.
+     */
     private Collection<StoredTopic> topics() {
         Map<Integer, StoredTopic> byId = new TreeMap<>();
         salvage.table(StateTable.TOPICS).values().stream()

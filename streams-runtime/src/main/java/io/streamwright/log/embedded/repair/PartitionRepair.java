@@ -34,7 +34,9 @@ final class PartitionRepair {
     /** Transactions with records and without evidence of a commit. */
     private final Set<TransactionKey> uncommitted = new HashSet<>();
 
-    /** The transactions in {@link #uncommitted} without evidence of an abort either. */
+    /**
+     * The transactions that have records in the partition but are known neither to have committed nor to have aborted.
+     */
     private final Set<TransactionKey> undecided = new HashSet<>();
 
     private PartitionUsage usage = PartitionUsage.EMPTY;
@@ -44,7 +46,10 @@ final class PartitionRepair {
     private long lostOffsets;
     private long unwrittenBytes;
     private long records;
-    /** Shows that the latest snapshot is lost, and with it the outcomes whose markers were compacted. */
+    /**
+     * Whether a compacted batch extends past the stored snapshot of the partition's state. If so, a newer snapshot is
+     * lost, and with it the outcomes of transactions whose end markers compaction removed.
+     */
     private boolean isCompactedPastSnapshot;
 
     PartitionRepair(
@@ -99,7 +104,10 @@ final class PartitionRepair {
         return endOffset;
     }
 
-    /** The snapshot knows the outcomes before its end, even where the markers were compacted or are lost. */
+    /**
+     * Updates the sets of uncommitted and undecided transactions from a data batch or end marker. Skips offsets that
+     * the stored partition snapshot covers, since it has their outcomes even if the markers are gone.
+     */
     private void noteOutcome(RecordBatch batch) {
         isCompactedPastSnapshot |= batch.isCompacted() && batch.nextOffset() > snapshot.endOffset();
         if (batch.isCompacted() || batch.baseOffset() < snapshot.endOffset()) {

@@ -15,7 +15,10 @@ final class Gate {
     // Volatile: close() sets it without holding a permit.
     private volatile boolean closed;
 
-    /** Starts an activity, after any drain in progress. Returns false if the gate is closed. */
+    /**
+     * Registers a request or transaction as in progress, first waiting for any running {@code drain}. Returns false if
+     * new ones are no longer accepted.
+     */
     boolean enter() {
         permits.acquireUninterruptibly();
         if (closed) {
@@ -25,12 +28,15 @@ final class Gate {
         return true;
     }
 
-    /** Ends an activity, on any thread. */
+    /** Registers the end of a request or transaction that {@code enter} accepted. Any thread may call it. */
     void leave() {
         permits.release();
     }
 
-    /** Closes the gate if all activities end within the timeout, and returns whether they did. */
+    /**
+     * Waits for all requests or transactions in progress to end, then refuses new ones. Returns false, and keeps
+     * accepting them, if the timeout expires first.
+     */
     boolean drain(Duration timeout) {
         if (!Uninterruptibles.tryAcquireUninterruptibly(permits, Integer.MAX_VALUE, timeout)) {
             return false;

@@ -27,14 +27,20 @@ final class OwnerLink implements AutoCloseable {
         this.connector = connector;
     }
 
-    /** Makes one request that is safe to repeat. */
+    /**
+     * Sends one request on a new connection and returns its result. The request must be idempotent, because it is
+     * retried if the connection is lost.
+     */
     static <A, R> R call(Supplier<Connection> connector, Request<A, R> request, A argument) {
         try (OwnerLink link = new OwnerLink(connector)) {
             return link.run(connection -> connection.call(request, argument));
         }
     }
 
-    /** Runs an exchange, and repeats it on a new connection if the connection is lost. */
+    /**
+     * Calls {@code exchange} with the connection to make its requests, and calls it again with a new connection if that
+     * one is lost.
+     */
     <R> R run(Function<Connection, R> exchange) {
         return run(exchange, lost -> true);
     }
@@ -65,7 +71,7 @@ final class OwnerLink implements AutoCloseable {
         }
     }
 
-    /** Closes the connection. A later exchange opens a new one. */
+    /** Closes the connection. A later call to {@code run} opens a new one. */
     @Override
     public void close() {
         Connection current = connection;

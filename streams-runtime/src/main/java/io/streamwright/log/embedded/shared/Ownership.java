@@ -57,8 +57,8 @@ final class Ownership implements AutoCloseable {
     }
 
     /**
-     * Returns the gate that counts in-process transactions and backups, which handing the log to another process would
-     * abort.
+     * Returns the counter of transactions and backups running in this process. They must finish before another process
+     * takes over the log, which would abort them.
      */
     Gate transactions() {
         return transactions;
@@ -68,7 +68,10 @@ final class Ownership implements AutoCloseable {
         return DirectoryLock.fileKey(socket.logDirectory()).equals(lockKey);
     }
 
-    /** Storage refuses writes to a replaced directory, but a reader would wait for records forever. */
+    /**
+     * Throws if the log's directory was deleted or replaced. Storage detects that only for writes, so a reader would
+     * otherwise wait for records forever.
+     */
     private void checkDirectory() {
         if (!isInPlace()) {
             throw new InvalidConfigurationException("the log in " + socket.logDirectory()

@@ -26,7 +26,10 @@ final class SharedClient implements LogClient {
     private final Supplier<LogClient> pin;
     private final Runnable onClose;
 
-    /** The close actions of the open readers, writers and pins. */
+    /**
+     * The actions that close what this client has opened: readers, writers, and the clients that keep the log in this
+     * process for a group membership.
+     */
     private final Map<Object, Runnable> opened = new ConcurrentHashMap<>();
 
     private final AtomicBoolean closed = new AtomicBoolean();

@@ -35,12 +35,15 @@ import org.slf4j.LoggerFactory;
 public final class SharedDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedDirectory.class);
 
-    /** How long a process may hold the lock without listening, while it opens or closes the log. */
+    /**
+     * How long to wait for a process that has locked the log's directory but accepts no connections, as when it is
+     * opening or closing the log.
+     */
     private static final Duration OWNER_TIMEOUT = Duration.ofMinutes(1);
 
     /**
-     * Replaces {@link #OWNER_TIMEOUT} if the log never had a socket, since an older version then probably holds the
-     * lock.
+     * How long to wait for a process that has locked the log's directory, if the log never had a socket. Shorter than
+     * {@link #OWNER_TIMEOUT}, since it is probably an older version that will never listen.
      */
     private static final Duration FIRST_OWNER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -61,7 +64,7 @@ public final class SharedDirectory implements AutoCloseable {
     private int pins;
     private boolean closed;
 
-    /** Creates the access without touching the directory, whose path must be absolute. */
+    /** Creates a handle for the log in {@code directory}, an absolute path, without accessing the file system. */
     public SharedDirectory(Path directory) {
         this.directory = directory;
         this.socket = new SocketFile(directory);
@@ -112,9 +115,12 @@ public final class SharedDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns a direct client, and keeps the log in this process until it is closed.
+     * Returns a client that keeps the log open in this process until it is closed. If another process has the log open,
+     * asks it to close the log first.
      *
-     * @throws InvalidConfigurationException if another process keeps the directory
+     * @param opener opens the log in this process
+     * @param onClose runs once when the client is closed
+     * @throws InvalidConfigurationException if another process does not release the directory
      */
     public synchronized LogClient pinnedClient(Supplier<ServedLog> opener, Runnable onClose) {
         checkOpen();
@@ -138,7 +144,13 @@ public final class SharedDirectory implements AutoCloseable {
         });
     }
 
-    /** Opens the log in this process, or pauses before the next attempt if its directory is locked. */
+    /**
+     * Opens the log in this process, or pauses before the next attempt if its directory is locked.
+     *
+     * @param startNanos when the attempts began
+     * @param unreachable the failure to reach the process that holds the lock, reported once the attempts time out;
+     *     null if there was none
+     */
     private void tryToOwn(Supplier<ServedLog> opener, long startNanos, @Nullable Exception unreachable) {
         try {
             ownership = new Ownership(socket, opener.get(), this::handOver);

@@ -15,8 +15,9 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes directly to the log while this process owns it, and through a {@link SpoolingWriter} from then on. The switch
- * happens between transactions, because a handover waits for direct ones.
+ * A transactional producer that writes directly while the embedded log is open in this process, and through a {@link
+ * SpoolingWriter} once another process has it. The switch happens between transactions, because that process must wait
+ * for direct ones to end.
  *
  * <p>For use by one thread at a time.
  */
@@ -88,7 +89,11 @@ final class SharedWriter implements TransactionalWriter {
         return this.<@Nullable Void>leavingGate(delegate.abort());
     }
 
-    /** Returns a separate future, because a dependent one would wrap the log's exception. */
+    /**
+     * Stops counting the transaction as in progress once its commit or abort, {@code ending}, succeeds, so that another
+     * process may take over the log. Returns a separate future for the result, because a dependent one would wrap the
+     * log's exception.
+     */
     private <T extends @Nullable Object> CompletableFuture<T> leavingGate(CompletableFuture<T> ending) {
         CompletableFuture<T> ended = new CompletableFuture<>();
         var unused = ending.whenComplete((result, failure) -> {

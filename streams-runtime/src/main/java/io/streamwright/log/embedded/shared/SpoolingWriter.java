@@ -114,7 +114,10 @@ final class SpoolingWriter implements TransactionalWriter {
         }
     }
 
-    /** Resumes the producer if the connection is new. Returns whether an earlier attempt committed the transaction. */
+    /**
+     * Reinitializes the producer if the connection is new, which aborts any transaction left open on the old one.
+     * Returns whether an earlier attempt already committed {@code open}.
+     */
     private boolean resume(Connection connection, Transaction open) {
         if (connection != resumedOn) {
             OptionalLong committedEpoch = connection.call(Request.RESUME_PRODUCER, Map.entry(options, producer));
@@ -181,7 +184,10 @@ final class SpoolingWriter implements TransactionalWriter {
         private final List<Map.Entry<GroupMembership, Map<TopicPartition, OffsetAndMetadata>>> offsets =
                 new ArrayList<>();
 
-        /** The epoch of a commit that was sent and is not known to have failed. */
+        /**
+         * The producer epoch under which this transaction's commit was sent, used to look up the outcome if the
+         * response is lost. Empty if no commit was sent or it is known to have failed.
+         */
         private OptionalLong commitEpoch = OptionalLong.empty();
 
         private @Nullable RuntimeException failure;

@@ -13,15 +13,19 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * Limits the connections of a server, and the memory of their frames. When either runs out, the client that has kept the
- * server waiting longest is disconnected, so stalled clients cannot lock others out. An idle client reconnects by itself.
+ * Limits the socket server's connections and the memory for their requests and responses. When either runs out, the
+ * client that has kept the server waiting longest is disconnected, so stalled clients cannot lock others out. An idle
+ * client reconnects by itself.
  *
  * <p>Thread-safe: guarded by {@code this}.
  */
 final class ClientQuota {
     static final int MAX_CONNECTIONS = 128;
 
-    /** Every connection may have a frame of this size. Larger ones share {@link #SHARED_BYTES}. */
+    /**
+     * The size up to which a request or response needs no memory reservation. Larger ones, across all connections,
+     * share a budget of {@link #SHARED_BYTES}.
+     */
     private static final int SMALL_FRAME_BYTES = 128 << 10;
 
     private static final int SHARED_BYTES = Request.MAX_BYTES;
@@ -31,7 +35,10 @@ final class ClientQuota {
     private final Map<FrameChannel, Usage> clients = new HashMap<>();
     private boolean closed;
 
-    /** Waits for room, and adds a connection. */
+    /**
+     * Registers a new connection. At the connection limit, first disconnects a stalled client or waits for one to
+     * leave.
+     */
     synchronized void admit(FrameChannel client) throws IOException {
         while (clients.size() >= MAX_CONNECTIONS) {
             evictOrWait(usage -> true);
@@ -42,7 +49,10 @@ final class ClientQuota {
         clients.put(client, new Usage());
     }
 
-    /** Waits for the memory of a frame, and notes that the server now waits for the client to send or receive it. */
+    /**
+     * Reserves memory for a request or response of {@code frameBytes}, blocking until it is available. Then starts
+     * timing the client, which counts as stalled if it takes too long to send or receive it.
+     */
     synchronized void transferring(FrameChannel client, int frameBytes) throws IOException {
         executing(client);
         usage(client).sharedBytes = 0;
@@ -62,7 +72,9 @@ final class ClientQuota {
         notifyAll();
     }
 
-    /** Notes that the client now waits for the server. */
+    /**
+     * Records that the server is working on the client's request, so that the client is not disconnected as stalled.
+     */
     synchronized void executing(FrameChannel client) throws IOException {
         usage(client).isWaiting = false;
     }

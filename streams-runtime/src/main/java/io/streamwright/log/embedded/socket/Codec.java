@@ -18,7 +18,7 @@ record Codec<T>(BiConsumer<Encoder, T> writer, Function<Decoder, T> reader) {
     static final Codec<String> STRING = new Codec<>(Encoder::writeString, Decoder::readString);
     static final Codec<byte[]> BYTES = new Codec<>(Encoder::writeBytes, Decoder::readBytes);
 
-    /** Returns the encoding of a type with two fields. */
+    /** Returns a codec for a type with two fields, given each field's codec and accessor and the type's constructor. */
     static <T, A, B> Codec<T> of(
             Codec<A> first,
             Function<T, A> firstOf,
@@ -70,7 +70,10 @@ record Codec<T>(BiConsumer<Encoder, T> writer, Function<Decoder, T> reader) {
                         values -> values.stream().findFirst());
     }
 
-    /** Returns the encoding of a type that converts to and from this one. */
+    /**
+     * Returns a codec for another type, whose values {@code encode} converts to this codec's type and {@code decode}
+     * converts back.
+     */
     <U> Codec<U> as(Function<U, T> encode, Function<T, U> decode) {
         return new Codec<>((out, value) -> write(out, encode.apply(value)), in -> decode.apply(read(in)));
     }

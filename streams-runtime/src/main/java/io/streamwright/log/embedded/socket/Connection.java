@@ -1,6 +1,9 @@
 package io.streamwright.log.embedded.socket;
 
-/** A connection to a {@link Session}, in this process or another. For use by one thread at a time. */
+/**
+ * A client's connection to the process that has the embedded log open, which may be its own. For use by one thread at a
+ * time.
+ */
 public interface Connection extends AutoCloseable {
     /**
      * Executes a request, and returns its result or throws its exception.
@@ -9,7 +12,7 @@ public interface Connection extends AutoCloseable {
      */
     <A, R> R call(Request<A, R> request, A argument);
 
-    /** Ends the wait of a fetch early, if possible. Thread-safe. */
+    /** Makes a fetch request that is waiting for records return early, if possible. Thread-safe. */
     default void wakeup() {}
 
     @Override

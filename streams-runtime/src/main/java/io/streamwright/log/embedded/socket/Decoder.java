@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * malformed input throws {@link InvalidRequestException}. Not thread-safe.
  */
 final class Decoder {
-    /** Decoded elements take many times their encoded size, so the size limit alone would not protect the heap. */
+    /**
+     * The maximum total number of collection elements in one request. Decoded elements take many times their encoded
+     * size, so a byte limit alone would not protect the heap.
+     */
     static final int MAX_REQUEST_ELEMENTS = 1 << 17;
 
     private final ByteBuffer buffer;
@@ -40,7 +43,9 @@ final class Decoder {
         return buffer.getLong();
     }
 
-    /** Returns the number of elements that follow. */
+    /**
+     * Reads the number of elements of a collection, and checks it against the remaining bytes and the element limit.
+     */
     int readCount() {
         int count = readInt();
         require(count);
@@ -81,7 +86,7 @@ final class Decoder {
         return buffer.hasRemaining();
     }
 
-    /** Reads the last field of the frame. */
+    /** Reads the last field of a request or response, and throws if any bytes follow it. */
     <T> T readLast(Codec<T> codec) {
         T value;
         try {

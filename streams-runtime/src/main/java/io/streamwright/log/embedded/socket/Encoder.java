@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the bytes of a frame. Numbers are big-endian. Not thread-safe. */
+/**
+ * Serializes the fields of a request or response for the embedded log's socket. Numbers are big-endian. Not
+ * thread-safe.
+ */
 final class Encoder {
     private ByteBuffer buffer = ByteBuffer.allocate(256);
 

@@ -14,10 +14,16 @@ import org.apache.kafka.common.Uuid;
  */
 public record Fetch(
         Map<TopicPartition, Long> positions, Map<String, Uuid> topicIds, ReaderOptions options, Duration maxWait) {
-    /** Closing a log waits for the fetches in progress, so a longer poll takes several. */
+    /**
+     * The longest time that one fetch waits for records, because closing the log waits for fetches in progress. A
+     * longer poll sends several fetches.
+     */
     private static final Duration LONGEST_WAIT = Duration.ofMillis(200);
 
-    /** Keeps responses small, because the server holds one for as long as its client does not read. */
+    /**
+     * The maximum records and bytes of a fetch over the socket. They are small because the server keeps a response in
+     * memory until its client reads it.
+     */
     private static final ReaderOptions SOCKET_LIMITS = new ReaderOptions(1_000, 64 << 10);
 
     static final Codec<Fetch> CODEC = new Codec<>(

@@ -28,13 +28,19 @@ final class FrameChannel implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FrameChannel.class);
 
-    /** The JDK keeps a native buffer per thread, as large as the thread's largest transfer. */
+    /**
+     * The maximum size of one socket read or write. It bounds the JDK's native buffer per thread, which grows to the
+     * thread's largest transfer.
+     */
     private static final int TRANSFER_BYTES = 64 << 10;
 
     private final SocketChannel channel;
     private final Selector selector;
 
-    /** Takes ownership of the channel, even if this throws. */
+    /**
+     * Wraps a socket channel and makes it non-blocking. The channel is closed with this object, or at once if this
+     * constructor throws.
+     */
     FrameChannel(SocketChannel channel) throws IOException {
         this.channel = channel;
         try {
@@ -103,7 +109,7 @@ final class FrameChannel implements Closeable {
         closeOrWarn(channel);
     }
 
-    /** Closes a resource that holds no data worth keeping. */
+    /** Closes a resource and only logs a failure. For resources whose failure to close loses no needed data. */
     static void closeOrWarn(Closeable resource) {
         try {
             resource.close();

@@ -22,7 +22,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
-/** The encodings of the log's types. */
+/** The serializers for partitions, offsets, records and other types in the embedded log's socket protocol. */
 final class LogCodecs {
     static final Codec<OptionalLong> OPTIONAL_LONG = LONG.list()
             .as(

@@ -84,7 +84,10 @@ public final class RecordSpool implements AutoCloseable {
         return chunk.sizeBytes() == 0;
     }
 
-    /** Passes all chunks to the consumer, in order. Can be repeated, but no record may be added afterwards. */
+    /**
+     * Passes the buffered records to {@code consumer} in order, as one encoded byte array per append request. Can be
+     * repeated, but no record may be added afterwards.
+     */
     public void forEachChunk(Consumer<byte[]> consumer) throws IOException {
         inMemory.forEach(consumer);
         if (overflow != null) {
@@ -96,7 +99,7 @@ public final class RecordSpool implements AutoCloseable {
         consumer.accept(chunk.toBytes());
     }
 
-    /** Decodes a chunk into a writer's open transaction. */
+    /** Decodes the records of one append request, {@code chunk}, and appends them to the writer's open transaction. */
     static void appendChunk(byte[] chunk, TransactionalWriter writer) {
         Decoder in = Decoder.ofRequest(chunk);
         while (in.hasRemaining()) {

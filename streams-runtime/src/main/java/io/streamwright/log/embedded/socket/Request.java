@@ -37,10 +37,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * A request type of the protocol, with its encoding and its effect on a {@link Session}.
+ * A type of request to the process that has the embedded log open, with its serialization and the action that it runs
+ * there.
  *
- * <p>A request frame holds the type's code and the argument. The encoding of a code never changes, so processes of
- * different versions work together as far as both know the codes.
+ * <p>A request is sent as the type's numeric code and the argument. The encoding for a code never changes, so processes
+ * of different versions work together as far as both know the codes.
  *
  * @param <A> the argument
  * @param <R> the result

@@ -42,7 +42,11 @@ public final class Session implements AutoCloseable {
     private @Nullable TransactionalWriter writer;
     private boolean abortOnClose;
 
-    /** Creates a session in which {@link Request#HAND_OVER} runs {@code handOver}. */
+    /**
+     * Creates the server side of one client connection.
+     *
+     * @param handOver closes the log so that the client's process can open it; run on {@link Request#HAND_OVER}
+     */
     public Session(ServedLog log, Runnable handOver) {
         this.log = log;
         this.client = log.client(() -> {});
@@ -70,7 +74,7 @@ public final class Session implements AutoCloseable {
         return open.poll(fetch.maxWait());
     }
 
-    /** Ends the wait of a fetch. */
+    /** Makes a fetch that is waiting for records return early. Any thread may call it. */
     public void wakeup() {
         LogReader open = reader;
         if (open != null) {
@@ -82,14 +86,22 @@ public final class Session implements AutoCloseable {
         return log.initProducer(options);
     }
 
-    /** Opens the session's writer, and returns the epoch of the producer's last transaction if it committed. */
+    /**
+     * Reinitializes a client's producer on this connection, aborting any transaction that it left open.
+     *
+     * @param known the producer id with any epoch that this producer has had
+     * @return the producer epoch with which its last transaction wrote; empty unless that transaction committed
+     */
     OptionalLong resumeProducer(WriterOptions options, ProducerIdentity known) {
         closeWriter();
         writer = log.writer(options.transactionalId(), log.resumeProducer(options, known));
         return log.committedEpoch(options.transactionalId());
     }
 
-    /** Begins a transaction and returns its epoch. */
+    /**
+     * Begins a transaction and returns its producer epoch, with which the client can look up the outcome if the commit
+     * response is lost.
+     */
     long begin() {
         writer().begin();
         abortOnClose = true;
@@ -130,7 +142,10 @@ public final class Session implements AutoCloseable {
         handOver.run();
     }
 
-    /** Aborts an open transaction, so that a client that died does not hold up readers. */
+    /**
+     * Closes this connection's reader and writer. Aborts any open transaction, so that a client that died does not
+     * block read-committed readers.
+     */
     @Override
     public void close() {
         LogReader open = reader;

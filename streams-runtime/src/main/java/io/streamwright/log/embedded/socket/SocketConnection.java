@@ -11,7 +11,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /** A socket connection to the process that has the embedded log's directory open. For use by one thread at a time. */
 public final class SocketConnection implements Connection {
-    /** Longer than the serving process's own timeouts, whose error messages are more specific. */
+    /**
+     * The timeout for sending a request or receiving its response. Longer than the serving process's own timeouts,
+     * whose error messages are more specific.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(70);
 
     private static final int MAX_RESPONSE_BYTES = 1 << 30;

@@ -15,11 +15,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * The socket of a log directory. It lies in a subdirectory that only its user can enter, because a socket cannot be
- * created with permissions of its own.
+ * The Unix domain socket through which other processes reach the embedded log in a directory. It is in a subdirectory
+ * that only its user can enter, because a socket cannot be created with permissions of its own.
  */
 public record SocketFile(Path logDirectory) {
-    /** A socket address has room for 103 bytes on macOS and 107 on Linux. */
+    /**
+     * The longest socket path that is used without a symbolic link to shorten it. A socket address has room for 103
+     * bytes on macOS and 107 on Linux.
+     */
     private static final int MAX_PATH_BYTES = 100;
 
     private static final int MAX_TEMPORARY_PATH_BYTES = 60;
@@ -44,7 +47,8 @@ public record SocketFile(Path logDirectory) {
     }
 
     /**
-     * Returns a non-blocking channel; a blocking connect would hang on the full backlog of a suspended server process.
+     * Connects to the socket and returns a non-blocking channel. A blocking connect would hang on the full backlog of a
+     * suspended server process.
      */
     SocketChannel connect() throws IOException {
         if (Files.notExists(path())) {
@@ -77,7 +81,10 @@ public record SocketFile(Path logDirectory) {
         }
     }
 
-    /** Shortens the path with a symbolic link in a private directory, which is needed only during the call. */
+    /**
+     * Binds or connects to a socket whose path is too long, by passing {@code use} a shorter address through a symbolic
+     * link. The link is in a private directory and exists only during the call.
+     */
     private void attachThroughLink(AddressUse use) throws IOException {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
         Path directory = Files.createTempDirectory(

@@ -32,10 +32,11 @@ public final class SocketServer implements AutoCloseable {
     }
 
     /**
-     * Starts listening. The caller must hold the directory's lock until the server is closed.
+     * Starts listening on the socket. The caller must hold the lock on the log's directory until the server is closed.
      *
-     * @param sessions opens a session for each client
-     * @param stallTimeout how long a client may take for a frame, or be silent in an open transaction
+     * @param sessions opens an in-process connection to the log for each client, which executes its requests
+     * @param stallTimeout how long a client may take to send a request or read a response, or be silent in an open
+     *     transaction
      */
     public static SocketServer start(SocketFile socket, Supplier<Connection> sessions, Duration stallTimeout)
             throws IOException {

@@ -36,7 +36,10 @@ final class BatchIterator implements AutoCloseable {
         this.iterator = families.database().newIterator(families.batches(), options);
     }
 
-    /** Implements {@link LogStorage#readBatches}. */
+    /**
+     * Passes batches to {@code consumer} in order until it returns false, starting with the batch that contains {@code
+     * fromOffset}, or else the next one.
+     */
     void read(long fromOffset, Predicate<RecordBatch> consumer) throws RocksDBException {
         iterator.seekForPrev(partition.at(fromOffset));
         if (!iterator.isValid()) {

@@ -10,9 +10,10 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps other processes out of a log's directory. The operating system releases it when the process dies, however it dies.
+ * A file lock that keeps other processes from opening a log's directory. The operating system releases it when the
+ * process dies, however it dies.
  *
- * <p>Owner: the storage that took it.
+ * <p>Used only by the storage object that acquired it.
  */
 public final class DirectoryLock implements AutoCloseable {
     private static final String FILE_NAME = "in-use.lock";
@@ -41,7 +42,10 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** Identifies the lock file now at a directory's path; empty if there is none, or the file system has no file keys. */
+    /**
+     * Returns the file key, such as the inode, of the directory's lock file, which changes if the directory is
+     * replaced. Empty if there is no lock file, or the file system has no file keys.
+     */
     public static Optional<Object> fileKey(Path directory) {
         try {
             return Optional.ofNullable(Files.readAttributes(directory.resolve(FILE_NAME), BasicFileAttributes.class)

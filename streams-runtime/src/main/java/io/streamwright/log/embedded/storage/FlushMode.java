@@ -1,6 +1,6 @@
 package io.streamwright.log.embedded.storage;
 
-/** The durability of synced writes. */
+/** Whether the embedded log's commits survive a crash of the machine, or only of the process. */
 public enum FlushMode {
     /** Survives a machine crash: the write reaches the disk before it completes. */
     SYNC,

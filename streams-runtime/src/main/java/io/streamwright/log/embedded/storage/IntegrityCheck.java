@@ -22,7 +22,10 @@ import org.rocksdb.WALRecoveryMode;
  * file makes unreachable.
  */
 final class IntegrityCheck {
-    /** The batches of a larger log are verified only when they are read. */
+    /**
+     * The log size up to which all record batches are read at startup to verify their checksums. The batches of a
+     * larger log are verified only when they are read.
+     */
     static final long MAX_BYTES_READ_AT_START = 256L << 20;
 
     private final Path directory;
@@ -88,10 +91,11 @@ final class IntegrityCheck {
     }
 
     /**
-     * Checks that the database holds all required writes, and returns the number of its latest write.
+     * Checks that the database has lost no writes, and returns the sequence number of its latest write.
      *
-     * @param maxBytesRead the size up to which all batches are read, to verify their checksums
-     * @throws InvalidConfigurationException if it is damaged
+     * @param marker the content of the {@code log.marker} file, which has the expected log id and write count
+     * @param maxBytesRead the log size up to which all batches are read, to verify their checksums
+     * @throws InvalidConfigurationException if the database is damaged
      */
     long verify(LogMarker marker, long maxBytesRead) throws IOException, RocksDBException {
         if (Files.notExists(database.resolve("CURRENT"))) {

@@ -26,9 +26,11 @@ final class LogBackup {
     }
 
     /**
-     * Writes a backup and reads all of it back. The target cannot be opened until that has succeeded.
+     * Writes a backup into {@code target} and verifies it by reading all of it back. The backup cannot be opened until
+     * that has succeeded.
      *
-     * @param takeCheckpoint calls {@link #checkpoint} while keeping the database open
+     * @param takeCheckpoint creates the RocksDB checkpoint to copy, by calling {@link #checkpoint} while keeping the
+     *     database open
      */
     synchronized void copyTo(Path target, Runnable takeCheckpoint) throws IOException, RocksDBException {
         LogFiles.createTarget(directory, target);
@@ -57,7 +59,10 @@ final class LogBackup {
         }
     }
 
-    /** Releases the pinned files, also those of a backup that a crash interrupted. */
+    /**
+     * Deletes the RocksDB checkpoint made for a backup, including one left by a crash, so that its hard links no longer
+     * take disk space.
+     */
     void deleteCheckpoint() throws IOException {
         LogFiles.deleteScratch(checkpoint);
         LogFiles.deleteScratch(checkpoint.resolveSibling(CHECKPOINT + ".tmp"));

@@ -50,8 +50,10 @@ final class LogDatabase implements AutoCloseable {
     }
 
     /**
-     * Opens a database that has passed the {@link IntegrityCheck}, creating or upgrading it if the marker says so. The
-     * marker is stored first, so that the next start continues after a crash at any step.
+     * Opens a database that has passed the {@link IntegrityCheck}, creating or upgrading it if necessary.
+     *
+     * @param marker the content for the {@code log.marker} file, whose state says whether to create or upgrade; stored
+     *     first, so that the next start continues after a crash at any point
      */
     static LogDatabase open(Path directory, LogMarker marker, RocksTuning tuning, FlushMode flush)
             throws IOException, RocksDBException {
@@ -161,7 +163,10 @@ final class LogDatabase implements AutoCloseable {
         void run() throws RocksDBException;
     }
 
-    /** Carries a checked exception through a sink that does not declare it. */
+    /**
+     * Wraps a {@code RocksDBException} so that it can pass through the methods of {@code StorageWrite.Sink}, which
+     * declare no checked exceptions.
+     */
     private static final class SinkFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final transient RocksDBException rocks;

@@ -78,7 +78,10 @@ final class LogFiles {
         }
     }
 
-    /** Creates the directory for a backup or repair, with a marker that keeps it from being opened. */
+    /**
+     * Creates {@code target} for a backup or repair of the log in {@code source}, and marks it as incomplete so that it
+     * cannot be opened yet.
+     */
     static void createTarget(Path source, Path target) throws IOException {
         if (target.toFile().getCanonicalFile().toPath().startsWith(source.toRealPath())) {
             throw new InvalidConfigurationException(

@@ -21,7 +21,7 @@ import org.apache.kafka.common.Uuid;
 record LogMarker(int format, String logId, State state, long acknowledgedWrites, long syncedWrites, String bootId) {
     /** The current version of the storage format. Version 1 had no marker file, log id or write counters. */
     static final int FORMAT = 2;
-    /** One disk sector. */
+    /** The size of one encoded entry in the {@code log.marker} file: one disk sector. */
     static final int BYTES = 512;
 
     private static final String UNKNOWN_BOOT = "unknown";
@@ -30,7 +30,7 @@ record LogMarker(int format, String logId, State state, long acknowledgedWrites,
             "(streamwright-log format=(\\d{1,9}) id=(\\S+) state=([A-Z]+) acknowledged=(\\d{1,18}) synced=(\\d{1,18}) boot=(\\S+)) crc=(\\d{1,10})\\s*");
 
     enum State {
-        /** The database may be missing, and has no data. */
+        /** The log is being created: its database may not exist yet, and has no data. */
         CREATING,
         /** The database predates marker files (storage format 1), and may lack the log id. */
         UPGRADING,
@@ -76,7 +76,7 @@ record LogMarker(int format, String logId, State state, long acknowledgedWrites,
         return (line + " ".repeat(BYTES - 1 - line.length()) + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns empty if the bytes are damaged. */
+    /** Parses one entry of the {@code log.marker} file; empty if it is malformed or its checksum is wrong. */
     static Optional<LogMarker> decode(byte[] bytes) {
         Matcher fields = TEXT.matcher(new String(bytes, StandardCharsets.US_ASCII));
         if (!fields.matches() || checksum(fields.group(1)) != Long.parseLong(fields.group(8))) {

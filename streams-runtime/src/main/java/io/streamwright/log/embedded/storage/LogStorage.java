@@ -6,10 +6,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Keeps batches and state records.
+ * Stores the embedded log's record batches and its metadata on topics, partitions, transactions and groups.
  *
- * <p>Thread-safe: one thread writes; batches are read from any thread, and a reader that starts at a published offset finds all of
- * them.
+ * <p>Thread-safe: one thread writes, and any thread may read batches. All batches at offsets that the log has made
+ * visible to readers can be read.
  */
 public interface LogStorage extends AutoCloseable {
 
@@ -54,7 +54,7 @@ public interface LogStorage extends AutoCloseable {
         return false;
     }
 
-    /** Copies the storage as of one write into a missing or empty directory. Any thread may call it. */
+    /** Copies a consistent snapshot of all data into a missing or empty directory. Any thread may call it. */
     default void backup(Path target) {
         throw new UnsupportedOperationException(location() + " is not in a directory and cannot be backed up");
     }

@@ -11,31 +11,35 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps the {@link LogMarker} of an open log up to date.
+ * Maintains the {@code log.marker} file of an open log, whose {@link LogMarker} counts acknowledged writes so that lost
+ * ones can be detected.
  *
  * <p>Updates follow the database's sync and are not synced themselves, so after a machine crash the file can only lag.
- * They alternate between two slots, of which a crash tears at most one.
+ * They alternate between two copies in the file, of which a crash corrupts at most one.
  *
- * <p>Owner: the thread that writes the log.
+ * <p>Confined to the thread that writes the log.
  */
 final class MarkerFile implements AutoCloseable {
     static final String NAME = "log.marker";
     private static final int SLOTS = 2;
 
-    /** Not a channel, which an interrupt would close. */
+    /** The open {@code log.marker} file. Not a {@code FileChannel}, which an interrupt would close. */
     private final RandomAccessFile file;
 
     private LogMarker marker;
     private int slot;
 
-    /** Stores the marker durably, and opens it for updates. */
+    /** Durably writes {@code marker} to the directory's {@code log.marker} file, and opens that file for updates. */
     MarkerFile(Path directory, LogMarker marker) throws IOException {
         store(directory, marker);
         this.file = new RandomAccessFile(directory.resolve(NAME).toFile(), "rw");
         this.marker = marker;
     }
 
-    /** Returns the newest intact marker; empty if there is none. */
+    /**
+     * Reads the newer intact one of the two entries in the directory's {@code log.marker} file; empty if the file is
+     * missing or both are corrupt.
+     */
     static Optional<LogMarker> read(Path directory) throws IOException {
         if (Files.notExists(directory.resolve(NAME))) {
             return Optional.empty();
@@ -47,7 +51,7 @@ final class MarkerFile implements AutoCloseable {
         }
     }
 
-    /** Replaces the file atomically and durably. */
+    /** Replaces the content of the directory's {@code log.marker} file with {@code marker}, atomically and durably. */
     static void store(Path directory, LogMarker marker) throws IOException {
         Path next = directory.resolve(NAME + ".new");
         try (RandomAccessFile out = new RandomAccessFile(next.toFile(), "rw")) {

@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param topic the topic name, for messages
  */
 public record PartitionKey(int topicId, String topic, int partition) {
-    /** Length of an encoded key with an offset. */
+    /** The length of a batch's storage key, which consists of topic id, partition and base offset. */
     static final int BYTES = 2 * Integer.BYTES + Long.BYTES;
 
     /** Returns the key of the batch at an offset; keys of one partition sort by offset. */
@@ -22,12 +22,18 @@ public record PartitionKey(int topicId, String topic, int partition) {
                 .array();
     }
 
-    /** Returns the key of the partition's snapshot in {@link StateTable#PARTITIONS}. */
+    /**
+     * Returns the key in {@link StateTable#PARTITIONS} under which the snapshot of the partition's offsets, producers
+     * and transactions is stored.
+     */
     public String snapshotKey() {
         return topicId + "-" + partition;
     }
 
-    /** Returns the key of the partition's usage in the same table. */
+    /**
+     * Returns the key in {@code StateTable.PARTITIONS} under which the partition's size and its retention and
+     * compaction progress are stored.
+     */
     public String usageKey() {
         return snapshotKey() + "/usage";
     }

@@ -13,13 +13,19 @@ import org.rocksdb.Status;
  */
 record RocksFailures(String directory) {
 
-    /** Translates the failure of an action, given as a participle such as "written". */
+    /**
+     * Wraps {@code cause} in an exception which says that the log "could not be" {@code action}, a participle such as
+     * "written".
+     */
     KafkaStorageException couldNotBe(String action, Exception cause) {
         String reason = cause instanceof RocksDBException rocks ? reason(rocks) : cause.toString();
         return new KafkaStorageException("the log in " + directory + " could not be " + action + ": " + reason, cause);
     }
 
-    /** Tells wrong or missing files from other I/O errors. The Java binding has no subcode for a missing file. */
+    /**
+     * Returns whether the failure means corrupt or missing files, rather than another I/O error. Missing files are
+     * recognized by the message, since the Java binding has no subcode for them.
+     */
     static boolean isDamage(RocksDBException cause) {
         return codeOf(cause) != Status.Code.IOError
                 || String.valueOf(cause.getMessage()).contains("No such file or directory");

@@ -96,7 +96,10 @@ final class RocksFamilies implements AutoCloseable {
         return batches;
     }
 
-    /** Returns the families of the batches and the state tables. */
+    /**
+     * Returns the column families that hold the log's data: the one for record batches, and one for each {@code
+     * StateTable}.
+     */
     List<ColumnFamilyHandle> withData() {
         return handles.subList(1, 2 + tables.size());
     }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * sync.
  *
  * <p>Thread-safe. A read-write lock prevents use of the database while {@link #recover} or {@link #close} closes it. It
- * is taken per write and per tail cache miss, never per record.
+ * is taken per write and per read of batches that are not cached, never per record.
  */
 public final class RocksLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(RocksLogStorage.class);
@@ -34,14 +34,20 @@ public final class RocksLogStorage implements LogStorage {
     private final RocksFailures failures;
     private final DirectoryLock directoryLock;
     private final LogBackup backups;
-    /** Identifies the locked file. Null before the first opening, and on file systems without keys. */
+    /**
+     * The file key, such as the inode, of the directory's lock file, kept to detect a replaced directory. Null before
+     * the first opening, and on file systems without file keys.
+     */
     private @Nullable Object lockFileKey;
 
     private final RocksTuning tuning = new RocksTuning();
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
-    /** Guarded by the lock; null while storage is closed or could not be reopened. */
+    /** The open RocksDB database; null while storage is closed or could not be reopened. Guarded by {@code lock}. */
     private @Nullable LogDatabase database;
-    /** The marker as of the last time the database was closed; null before that. */
+    /**
+     * The log id and write counts when the database was last closed, against which it is verified on reopening; null
+     * before the first close.
+     */
     private @Nullable LogMarker lastMarker;
 
     private boolean closed;

@@ -26,16 +26,25 @@ final class RocksTuning implements AutoCloseable {
     /** Values from this size on are written to blob files once and never again by compaction. */
     private static final long MIN_BLOB_BYTES = 1024;
 
-    /** A flush writes in key order, so small files mostly hold one topic and are deleted whole, without copying. */
+    /**
+     * The size limit of a RocksDB blob file. A flush writes in key order, so small files mostly hold one topic and are
+     * deleted whole, without copying.
+     */
     private static final long BLOB_FILE_BYTES = 4L << 20;
 
     private static final int MAX_OPEN_FILES = 512;
     private static final long MANIFEST_BYTES = 4L << 20;
-    /** Reads slow down with each range deletion in a memtable. */
+    /** The number of range deletions at which a memtable is flushed, because each one slows down reads. */
     private static final int MAX_RANGE_DELETIONS = 2_000;
-    /** Level 0 holds little more than references to blobs, and fills while space is reclaimed. */
+    /**
+     * The number of level-0 files at which RocksDB stops writes. It is high because they hold little more than
+     * references to blobs, and accumulate while disk space is reclaimed.
+     */
     private static final int MAX_LEVEL0_FILES = 128;
-    /** Without this limit, a rarely flushed table would prevent truncation of the shared write-ahead log. */
+    /**
+     * The size of the write-ahead log at which RocksDB forces a flush. Without it, a rarely flushed column family would
+     * prevent truncation of that shared log.
+     */
     private static final long MAX_WAL_BYTES = 64L << 20;
 
     private static final long WAL_BYTES_PER_SYNC = 1L << 20;

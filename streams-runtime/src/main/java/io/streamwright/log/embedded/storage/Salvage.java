@@ -30,7 +30,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Salvage {
     private static final Logger LOG = LoggerFactory.getLogger(Salvage.class);
-    /** The search for an intact batch overshoots by at most one in this many of the lost offsets. */
+    /**
+     * Limits the stride of the search for an intact batch after corrupt data: each attempt advances by the offsets
+     * already skipped divided by this number, which bounds the intact offsets missed.
+     */
     private static final int SEARCH_PRECISION = 256;
 
     private final Path directory;
@@ -46,9 +49,10 @@ public final class Salvage {
     }
 
     /**
-     * Runs a repair. The target can be opened only after it has returned.
+     * Opens the damaged log in {@code directory} and a new one in {@code target}, and calls {@code repair} to copy the
+     * data. The new log can be opened only after this has returned.
      *
-     * @param losses receives a sentence for each loss that storage can see
+     * @param losses receives a sentence for each data loss that storage detects
      * @throws InvalidConfigurationException if the directory is in use or has no log, or the target is not empty
      */
     public static <T> T run(Path directory, Path target, Consumer<String> losses, Function<Salvage, T> repair) {
@@ -133,7 +137,10 @@ public final class Salvage {
         }
     }
 
-    /** Paranoid checks refuse any bad table file, but only they stop the replay at the first bad write-ahead record. */
+    /**
+     * Opens the damaged database read-only, first with RocksDB's paranoid checks and, if that fails, without. The
+     * checks reject any bad table file, but only they stop the replay at the first bad write-ahead record.
+     */
     private static RocksFamilies openLeniently(Path scratch, RocksTuning tuning) throws RocksDBException {
         try {
             return RocksFamilies.openReadOnly(scratch, tuning, options -> options);

@@ -21,13 +21,16 @@ import org.rocksdb.WriteBatch;
 final class SpaceReclaimer implements AutoCloseable {
     private static final byte[] DELETED_BYTES_KEY = "deleted-bytes".getBytes(StandardCharsets.UTF_8);
     private static final long MIN_BYTES = 16L << 10;
-    /** This much is reclaimed at once, however large the log is. */
+    /**
+     * The amount of deleted data from which disk space is reclaimed without delay, even if it is a small share of the
+     * log.
+     */
     private static final long URGENT_BYTES = 32L << 20;
 
     private static final double MIN_DELETED_SHARE = 1.0 / 16;
     private static final double MAX_GARBAGE_SHARE = 1.0 / 3;
     private static final int MAX_TABLE_BYTES_PER_FREED_BYTE = 2;
-    /** Bounds the time and the extra disk space that one step of copying takes. */
+    /** About how many bytes of blob files one garbage collection covers, which bounds its time and extra disk space. */
     private static final long BLOB_BYTES_PER_STEP = 256L << 20;
 
     private static final long MAX_TABLE_BYTES_AT_CLOSE = 64L << 20;
@@ -46,7 +49,10 @@ final class SpaceReclaimer implements AutoCloseable {
                 .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
     }
 
-    /** Counts the bytes that a write deletes. The count is stored, so that a restart does not forget them. */
+    /**
+     * Adds {@code bytes} to the total of deleted data whose disk space is not reclaimed yet. The total is stored in
+     * {@code batch}, so that it survives a restart.
+     */
     void count(WriteBatch batch, long bytes) throws RocksDBException {
         if (bytes > 0) {
             batch.put(DELETED_BYTES_KEY, Longs.toByteArray(deletedBytes.addAndGet(bytes)));
@@ -56,6 +62,8 @@ final class SpaceReclaimer implements AutoCloseable {
     /**
      * Compacts table files and rewrites blob files where that frees enough disk space, and returns whether it did
      * either.
+     *
+     * @param urgentOnly whether to leave small amounts for a later call
      */
     boolean reclaim(boolean urgentOnly) throws RocksDBException {
         long minBytes = Math.max(

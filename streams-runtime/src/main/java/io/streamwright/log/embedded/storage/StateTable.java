@@ -4,7 +4,10 @@ package io.streamwright.log.embedded.storage;
 public enum StateTable {
     /** Topics by name. */
     TOPICS,
-    /** Partition snapshots; recovery replays only the batches after them. */
+    /**
+     * Snapshots of each partition's offsets, producers and transactions; recovery replays only the batches appended
+     * after them.
+     */
     PARTITIONS,
     /** The transaction log: the latest record of each transactional id. */
     TRANSACTIONS,

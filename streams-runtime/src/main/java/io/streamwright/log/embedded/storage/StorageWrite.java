@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that one iteration of the log's loop writes, applied all or not at all.
+ * The changes that one iteration of the log's event loop writes to storage atomically.
  *
- * <p>Owner: the log's loop. Storage reads it during {@link LogStorage#write} and keeps no reference.
+ * <p>Confined to that loop. Storage reads it during {@link LogStorage#write} and keeps no reference.
  */
 public final class StorageWrite {
     private final List<Append> appends = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class StorageWrite {
         return appends.isEmpty() && values.isEmpty() && drops.isEmpty();
     }
 
-    /** Returns about how many bytes it holds. */
+    /** Returns the approximate size of the batches and values that this write adds. */
     public long sizeBytes() {
         return bytes;
     }

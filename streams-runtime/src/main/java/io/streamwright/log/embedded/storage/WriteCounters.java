@@ -16,9 +16,15 @@ import org.rocksdb.WriteBatch;
  */
 final class WriteCounters {
     static final String MERGE_OPERATOR = "uint64add";
-    /** Neither UTF-8 nor the start of a batch's key, and greater than all of those. */
+    /**
+     * The key of the write counter in each column family. It is neither valid UTF-8 nor the start of a batch's key, and
+     * sorts after all of those.
+     */
     private static final byte[] KEY = {(byte) 0xFF};
-    /** Little-endian, as the operator requires. */
+    /**
+     * The merge operand that increments a counter: 1 in little-endian order, as RocksDB's {@code uint64add} operator
+     * requires.
+     */
     private static final byte[] ONE = {1, 0, 0, 0, 0, 0, 0, 0};
 
     private WriteCounters() {}
@@ -40,7 +46,10 @@ final class WriteCounters {
         return number == null ? 0 : Longs.fromByteArray(number);
     }
 
-    /** Returns the range of all counters and the latest write's number, which is a single value unless there are gaps. */
+    /**
+     * Returns statistics over each column family's write count and the sequence number of the latest write. Minimum and
+     * maximum are equal unless writes were lost.
+     */
     static LongSummaryStatistics read(RocksFamilies families) throws RocksDBException {
         LongSummaryStatistics counts = new LongSummaryStatistics();
         counts.accept(lastWrite(families));

@@ -7,10 +7,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * When a topic's records may be deleted. A limit that does not apply is {@link #UNLIMITED}.
+ * The retention and compaction rules of a topic. A limit that does not apply is {@link #UNLIMITED}.
  *
- * @param followsEventTime whether records must also be old in event time. Windows and versions expire by stream time, so
- *     their changelog must not expire while the application is stopped
+ * @param followsEventTime whether records must also be old in event time. Window stores and versioned stores expire
+ *     data by stream time, so their changelogs must not expire while the application is stopped
  * @param compaction empty if the topic is not compacted
  */
 public record CleanupPolicy(

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Validates topic settings. Those that only brokers act on are accepted, so that an application runs on either log. */
+/**
+ * Validates the settings of the embedded log's topics. Settings that only brokers act on are accepted, so that an
+ * application runs unchanged on Kafka and on the embedded log.
+ */
 public final class TopicSettings {
     private static final Logger LOG = LoggerFactory.getLogger(TopicSettings.class);
     private static final long DAY_MS = 86_400_000;
@@ -140,7 +143,10 @@ public final class TopicSettings {
         return (Number) Objects.requireNonNull(values.get(name), name);
     }
 
-    /** Returns the settings, valid or not, that ask for records to be deleted. */
+    /**
+     * Returns those of the topic's {@code cleanup.policy}, {@code retention.ms} and {@code retention.bytes} settings
+     * that differ from keeping all records. The values are not validated.
+     */
     public static Map<String, String> deleting(TopicSpec topic) {
         Map<String, String> harmless =
                 Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");

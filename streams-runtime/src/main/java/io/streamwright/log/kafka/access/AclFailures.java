@@ -17,16 +17,20 @@ import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 public record AclFailures(String principal) {
     private static final Pattern USER_NAME = Pattern.compile("\\busername\\s*=\\s*\"([^\"]+)\"");
 
-    /** Creates an instance for a client. The principal is known only if its JAAS configuration has a username. */
+    /**
+     * Creates an instance from a Kafka client's settings. Its messages name the principal only if {@code
+     * sasl.jaas.config} has a username.
+     */
     public static AclFailures of(Map<String, ?> client) {
         Matcher login = USER_NAME.matcher(String.valueOf(client.get(SaslConfigs.SASL_JAAS_CONFIG)));
         return new AclFailures(login.find() ? "User:" + login.group(1) : "the application's principal");
     }
 
     /**
-     * Explains a topic authorization failure; returns any other failure unchanged.
+     * Returns a topic authorization failure with a message that names the missing ACL; returns any other failure
+     * unchanged.
      *
-     * @param operation the operation that the call needs
+     * @param operation the operation that the failed call needs
      * @param topics the call's topics, used if the failure names none
      */
     public RuntimeException explainTopic(RuntimeException failure, AclOperation operation, Collection<String> topics) {
@@ -40,14 +44,20 @@ public record AclFailures(String principal) {
                 new TopicAuthorizationException(lacks(right, "topic " + String.join(", ", names)), names), refused);
     }
 
-    /** Explains a group authorization failure; returns any other failure unchanged. */
+    /**
+     * Returns a group authorization failure with a message that names the missing ACL; returns any other failure
+     * unchanged.
+     */
     public RuntimeException explainGroup(RuntimeException failure, String groupId) {
         return failure instanceof GroupAuthorizationException
                 ? explained(new GroupAuthorizationException(lacks("READ", "group " + groupId), groupId), failure)
                 : failure;
     }
 
-    /** Explains a transactional id authorization failure; returns any other failure unchanged. */
+    /**
+     * Returns a transactional id authorization failure with a message that names the missing ACL; returns any other
+     * failure unchanged.
+     */
     public RuntimeException explainTransactionalId(RuntimeException failure, String id) {
         return failure instanceof TransactionalIdAuthorizationException
                 ? explained(

@@ -112,7 +112,7 @@ public final class ConnectionCheck {
     }
 
     /**
-     * Probes each address and describes the results.
+     * Connects to each bootstrap server, and returns text for an error message that says which ones are reachable.
      *
      * @throws InvalidConfigurationException if a broker uses a different security protocol
      */

@@ -27,10 +27,12 @@ record ListenerProbe(String host, int port) {
     private static final short API_VERSIONS = 18;
     private static final short NO_CLIENT_ID = -1;
     private static final int REQUEST_BYTES = 10;
-    /** A larger response length means that the peer is not using the Kafka protocol. */
+    /**
+     * The largest plausible ApiVersions response. A larger length means that the peer is not using the Kafka protocol.
+     */
     private static final int MAX_RESPONSE_BYTES = 64 * 1024;
 
-    /** Returns the probe of {@code host:port}. */
+    /** Creates a probe for the security protocol of the broker at {@code address}, given as {@code host:port}. */
     static ListenerProbe of(String address) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon).replaceAll("^\\[|]$", "");
@@ -73,7 +75,10 @@ record ListenerProbe(String host, int port) {
         }
     }
 
-    /** Sends an ApiVersions request. A SASL listener allows one before authentication and disconnects on the second. */
+    /**
+     * Sends an ApiVersions request and returns whether a response arrives. A SASL listener responds to one before
+     * authentication and disconnects on the second.
+     */
     private static boolean getsResponse(Socket socket) throws IOException {
         ByteBuffer request = ByteBuffer.allocate(Integer.BYTES + REQUEST_BYTES)
                 .putInt(REQUEST_BYTES)
