@@ -259,7 +259,16 @@ final class Worker {
                 spec,
                 new WorkerInput(reader),
                 event -> mailbox.post(() -> ifOpen(id, open -> open.on(event, nowMs()))));
-        var scheduled = new ScheduledTask(task, new TaskMeter(services.metrics(), id, name));
+        ScheduledTask scheduled;
+        try {
+            scheduled = new ScheduledTask(task, new TaskMeter(services.metrics(), id, name));
+        } catch (Throwable e) { // from a metrics reporter; the task has already locked its directory
+            RuntimeException closeFailure = LastSteps.take(List.of(task::close), null);
+            if (closeFailure != null) {
+                e.addSuppressed(closeFailure);
+            }
+            throw e;
+        }
         tasks.put(id, scheduled);
         round = List.copyOf(tasks.values());
         services.localTasks().opened(task.view());
