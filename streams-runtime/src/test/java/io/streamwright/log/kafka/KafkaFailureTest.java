@@ -85,13 +85,15 @@ final class KafkaFailureTest {
         GroupMembership member = log.join(name);
         begin(writer, "before");
         broker.kill();
+        // If the producer has dropped its metadata by now, the append blocks until the broker is back.
+        CompletableFuture<?> restart = CompletableFuture.runAsync(broker::start);
         CompletableFuture<?> commit;
         try {
             append(writer, "while it is away");
             writer.addOffsets(Map.of(partition, new OffsetAndMetadata(1)), member);
             commit = writer.commit();
         } finally {
-            broker.start();
+            restart.join();
         }
 
         // The broker has everything in a file of the operating system, and its coordinator comes back with it.
