@@ -2,7 +2,11 @@ package io.streamwright.log;
 
 import io.streamwright.ClientInstanceIds;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 
 /**
  * A client of a log, which is either a Kafka cluster or the embedded log.
@@ -103,6 +107,16 @@ public interface LogClient extends AutoCloseable {
      */
     default ClientInstanceIds clientInstanceIds(Duration timeout) {
         return InstanceIds.NONE;
+    }
+
+    /** Returns the measurements of the log itself, such as its disk usage. An application calls this once. */
+    default List<LogGauge> gauges() {
+        return List.of();
+    }
+
+    /** Returns the current metrics of the Kafka clients behind this client and its readers, writers and memberships. */
+    default Map<MetricName, ? extends Metric> clientMetrics() {
+        return Map.of();
     }
 
     /** Closes everything opened through this client and releases the log. Idempotent. */

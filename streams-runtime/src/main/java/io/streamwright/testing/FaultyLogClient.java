@@ -4,6 +4,7 @@ import io.streamwright.ClientInstanceIds;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogGauge;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
@@ -11,8 +12,12 @@ import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 
 /** Injects faults into a client and into the readers, writers and memberships that it opens. */
 final class FaultyLogClient implements LogClient {
@@ -76,6 +81,16 @@ final class FaultyLogClient implements LogClient {
     @Override
     public ClientInstanceIds clientInstanceIds(Duration timeout) {
         return log.clientInstanceIds(timeout);
+    }
+
+    @Override
+    public List<LogGauge> gauges() {
+        return log.gauges();
+    }
+
+    @Override
+    public Map<MetricName, ? extends Metric> clientMetrics() {
+        return log.clientMetrics();
     }
 
     @Override
