@@ -13,6 +13,7 @@ module io.streamwright.runtime {
             kafka.clients; // the consumer instantiates the group assignor
 
     uses io.streamwright.log.LogProvider;
+    uses io.streamwright.runtime.Inspector.Provider;
     uses io.streamwright.store.committed.PersistentStorageProvider;
 
     provides io.streamwright.log.LogProvider with

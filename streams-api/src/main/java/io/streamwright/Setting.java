@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /** The definition and validation of one {@link StreamsConfig} setting. */
@@ -114,7 +115,8 @@ record Setting(
         String text = given instanceof List<?> list
                 ? String.join(",", list.stream().map(String::valueOf).toList())
                 : given instanceof Class<?> c ? c.getName() : given.toString();
-        return new ConfigException(name + " = " + text + " is refused: it " + problem + ". Allowed: " + rule.allowed()
+        String shown = type == ConfigDef.Type.PASSWORD ? Password.HIDDEN : text;
+        return new ConfigException(name + " = " + shown + " is refused: it " + problem + ". Allowed: " + rule.allowed()
                 + ". " + presence.remedy());
     }
 

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -137,6 +138,28 @@ public class StreamsConfig extends AbstractConfig {
      * empty.
      */
     public static final String APPLICATION_SERVER_CONFIG = "application.server";
+
+    /**
+     * The {@code host:port} on which the inspector serves its page, metrics and health checks. Needs the artifact {@code
+     * io.streamwright:streams-inspector}. Default empty: off.
+     */
+    public static final String INSPECT_LISTEN_CONFIG = "inspect.listen";
+
+    /** Whether the inspector shows the records of topics and the entries of stores. Default false. */
+    public static final String INSPECT_SHOW_DATA_CONFIG = "inspect.show.data";
+
+    /**
+     * The secret that requests to the inspector must carry, except health checks. Required on an address other than
+     * loopback. No default.
+     */
+    public static final String INSPECT_TOKEN_CONFIG = "inspect.token";
+
+    /**
+     * The host names under which the inspector may be addressed, such as that of a proxy. Always allowed are {@code
+     * localhost}, the host of {@code inspect.listen} and, on an address other than loopback, IP addresses. Default
+     * empty.
+     */
+    public static final String INSPECT_ALLOWED_HOSTS_CONFIG = "inspect.allowed.hosts";
 
     /** The default {@link IsolationLevel} of interactive queries. They see only committed data at either level. */
     public static final String DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG =
@@ -746,6 +769,14 @@ public class StreamsConfig extends AbstractConfig {
                 object.configure(originals());
             }
         });
+    }
+
+    /**
+     * Returns the settings that were given, as text for logs and pages. Passwords, tokens, URLs and the values of all
+     * custom settings read {@code [hidden]}.
+     */
+    public SortedMap<String, String> displayedSettings() {
+        return DisplayedSettings.of(originals());
     }
 
     /** Returns the tags of this instance (KIP-708): the values of its {@code client.tag.} settings, by the names behind that prefix. */

@@ -245,6 +245,7 @@ final class StreamsConfigDef {
             .put("Error handling", ErrorSettings.SETTINGS)
             .put("Queries", QuerySettings.SETTINGS)
             .put("Metrics", MetricSettings.SETTINGS)
+            .put("Inspector", InspectorSettings.SETTINGS)
             .put("Embedded log", EMBEDDED)
             .put("Kafka", ClusterSettings.CONNECTIONS)
             .put("Task assignment", ClusterSettings.ASSIGNMENT)

@@ -116,7 +116,8 @@ final class StreamsConfigTest {
         StreamsConfig ours = config(Map.of());
         // then
         assertThat(StreamsConfig.configDef().names().stream()
-                        .filter(name -> !name.startsWith("embedded.") && !ourOwn.contains(name)))
+                        .filter(name -> !name.startsWith("embedded.") && !name.startsWith("inspect."))
+                        .filter(name -> !ourOwn.contains(name)))
                 .allSatisfy(name -> assertThat(ported(ours.values().get(name)))
                         .isEqualTo(ported(theirs.values().get(name))));
     }

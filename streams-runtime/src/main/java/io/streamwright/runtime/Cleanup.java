@@ -9,8 +9,21 @@ import java.util.List;
 final class Cleanup {
     private final Deque<Runnable> steps = new ArrayDeque<>();
 
+    private boolean hasRun;
+
     synchronized void add(Runnable close) {
         steps.push(close);
+    }
+
+    /** Registers a close action, or runs it at once if the others have already been run. */
+    void addOrRun(Runnable close) {
+        synchronized (this) {
+            if (!hasRun) {
+                steps.push(close);
+                return;
+            }
+        }
+        close.run();
     }
 
     /** Runs each registered close action once, newest first, then throws the first failure, if any. */
@@ -19,6 +32,7 @@ final class Cleanup {
         synchronized (this) {
             pending = List.copyOf(steps);
             steps.clear();
+            hasRun = true;
         }
         LastSteps.take(pending);
     }

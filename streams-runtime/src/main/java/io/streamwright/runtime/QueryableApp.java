@@ -57,6 +57,10 @@ public abstract class QueryableApp {
         return tasks;
     }
 
+    StoreQueries queries() {
+        return queries;
+    }
+
     RestoreReports reports() {
         return reports;
     }

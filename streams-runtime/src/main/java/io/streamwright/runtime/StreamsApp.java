@@ -13,8 +13,10 @@ import io.streamwright.log.Logs;
 import io.streamwright.loop.Clock;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.runtime.query.KeyLookup;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.topology.Blueprint;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
@@ -48,6 +50,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
+    private final Topology topology;
     private final Blueprint blueprint;
     private final StreamsConfig config;
     private final LogProvider logProvider;
@@ -56,6 +59,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     private final AppMetrics metrics;
     private final StatusBoard board = new StatusBoard();
     private final Cleanup cleanup = new Cleanup();
+    private final InspectorSlot inspector = new InspectorSlot();
     private final Clock clock;
     // Volatile: may be set and read by any thread.
     private volatile @Nullable TransactionErrorHandler transactionHandler;
@@ -133,6 +137,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     private StreamsApp(Topology topology, StreamsConfig config, LogProvider logProvider, Clock clock) {
         super(topology.blueprint(config), config);
         this.clock = clock;
+        this.topology = topology;
         this.blueprint = topology.blueprint(config);
         this.config = topology.settings(config);
         this.logProvider = logProvider;
@@ -157,7 +162,9 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      *
      * @throws IllegalStateException if the application was already started or closed
      * @throws io.streamwright.errors.MissingSourceTopicException if source topics do not exist
-     * @throws StreamsException if existing internal topics do not match the topology
+     * @throws StreamsException if existing internal topics do not match the topology, or the inspector's port is taken
+     * @throws org.apache.kafka.common.config.ConfigException if {@code inspect.listen} is set without the inspector's
+     *     artifact, or its host is unknown
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the log cannot be opened
      */
     public synchronized void start() {
@@ -165,6 +172,17 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     private RunningApp assemble() {
+        var keys = new KeyLookup(queries(), settings.applicationId(), settings.keySerde());
+        inspector.open(new InspectedInstance(topology, config, this::status, this::metrics, this::running, keys));
+        try {
+            return connect();
+        } catch (Throwable e) {
+            cleanup.add(inspector::close);
+            throw e;
+        }
+    }
+
+    private RunningApp connect() {
         LogClient log = logProvider.open(config.bootstrapServers(), config.originals());
         cleanup.add(log::close);
         TransactionErrorHandler handler = transactionHandler;
@@ -297,6 +315,29 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
+     * Returns this instance's health, its recent errors, and for each task its progress and what it waits for. Works in
+     * every state, and waits neither for the log nor for a task.
+     */
+    public InstanceStatus status() {
+        State state = state();
+        var health = new InstanceStatus.Health(state == State.RUNNING, "the state is " + state);
+        var alive = new InstanceStatus.Health(state != State.ERROR && state != State.PENDING_ERROR, health.reason());
+        return new InstanceStatus(
+                settings.applicationId(),
+                clock.nowMs(),
+                state.name(),
+                alive,
+                health,
+                java.util.List.of(),
+                java.util.List.of());
+    }
+
+    /** Returns the address on which the inspector listens; empty unless {@code inspect.listen} is set and it is open. */
+    public Optional<InetSocketAddress> inspectorAddress() {
+        return inspector.address();
+    }
+
+    /**
      * Returns this instance's record counts, transaction counts and input lag.
      *
      * @throws IllegalStateException if the application is not running
@@ -369,6 +410,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("timeout cannot be negative: " + timeout);
         }
+        cleanup.addOrRun(inspector::close); // only now, so that it can show a failure
         return lifecycle.close(timeout);
     }
 

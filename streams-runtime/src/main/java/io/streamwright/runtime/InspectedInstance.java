@@ -1,0 +1,61 @@
+package io.streamwright.runtime;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
+import io.streamwright.log.LogClient;
+import io.streamwright.runtime.query.KeyLookup;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
+
+/** The parts of an application that its inspector reads. Thread-safe. */
+record InspectedInstance(
+        Topology topology,
+        StreamsConfig config,
+        Supplier<InstanceStatus> statusSource,
+        Supplier<Map<MetricName, ? extends Metric>> metricsSource,
+        Supplier<Optional<RunningApp>> running,
+        KeyLookup keys)
+        implements Inspector.Instance {
+
+    @Override
+    public SortedMap<String, String> settings() {
+        return config.displayedSettings();
+    }
+
+    @Override
+    public InstanceStatus status() {
+        return statusSource.get();
+    }
+
+    @Override
+    public Map<MetricName, ? extends Metric> metrics() {
+        return metricsSource.get();
+    }
+
+    @Override
+    public Optional<LogClient> log() {
+        return running.get().map(RunningApp::log);
+    }
+
+    @Override
+    public List<Inspector.StoreEntry> lookUp(String store, String key, int limit) {
+        return keys.find(store, key, limit).stream()
+                .map(entry -> new Inspector.StoreEntry(
+                        entry.task(),
+                        entry.value(),
+                        entry.timestampMs(),
+                        entry.window()
+                                .map(window -> OptionalLong.of(window.start()))
+                                .orElse(OptionalLong.empty()),
+                        entry.window()
+                                .map(window -> OptionalLong.of(window.end()))
+                                .orElse(OptionalLong.empty())))
+                .toList();
+    }
+}

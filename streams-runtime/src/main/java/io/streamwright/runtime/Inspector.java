@@ -1,0 +1,90 @@
+package io.streamwright.runtime;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
+import io.streamwright.log.LogClient;
+import io.streamwright.processor.TaskId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
+
+/**
+ * A server that shows one instance, started if {@code inspect.listen} is set. The artifact {@code
+ * io.streamwright:streams-inspector} implements it; applications do not.
+ *
+ * <p>It starts before the instance connects to the log. It stays open after a failure, so that the failure can be seen,
+ * until the application's {@code close} is called. Its threads must therefore be daemons.
+ */
+public interface Inspector extends AutoCloseable {
+
+    /** Returns the address that the server is bound to. */
+    InetSocketAddress address();
+
+    /** Stops the server and releases its port. */
+    @Override
+    void close();
+
+    /** Starts inspectors. Implementations are found with {@link java.util.ServiceLoader}. */
+    interface Provider {
+        /**
+         * Starts a server.
+         *
+         * @param address the resolved {@code inspect.listen}; port 0 stands for any free port
+         * @throws IOException if the address cannot be bound; nothing is left running
+         */
+        Inspector start(InetSocketAddress address, Instance instance) throws IOException;
+    }
+
+    /** Read access to the inspected instance. Thread-safe. */
+    interface Instance {
+        Topology topology();
+
+        /** Returns the configuration with its secrets. To display settings, use {@link #settings}. */
+        StreamsConfig config();
+
+        /** Returns the settings that were given, by name. Any value that may be a secret reads {@code [hidden]}. */
+        SortedMap<String, String> settings();
+
+        /** Returns the same as {@code StreamsApp.status()}, without blocking. */
+        InstanceStatus status();
+
+        /** Returns the same as {@code StreamsApp.metrics()}. */
+        Map<MetricName, ? extends Metric> metrics();
+
+        /** Returns the instance's log client, which the caller must not close; empty unless the instance runs. */
+        Optional<LogClient> log();
+
+        /**
+         * Returns the committed entries of a key in the local partitions of a store: its value, or its newest windows or
+         * sessions first.
+         *
+         * @param key a number or UUID if the store has such keys; otherwise text that the key deserializer gets as UTF-8
+         * @param limit the maximum number of entries
+         * @throws IllegalArgumentException if the text is not a key of the store, or the store has no look-up by key
+         * @throws io.streamwright.errors.InvalidStateStoreException if the store is unknown or cannot be read now
+         */
+        List<StoreEntry> lookUp(String store, String key, int limit);
+    }
+
+    /**
+     * An entry of a store. Times are in epoch milliseconds.
+     *
+     * @param task the task that has the entry; {@code -1_-1} for a global store
+     * @param value as deserialized by the store's serde
+     * @param timestampMs empty if the store keeps no timestamps
+     * @param windowStartMs present in window and session stores
+     * @param windowEndMs present in window and session stores
+     */
+    record StoreEntry(
+            TaskId task,
+            Object value,
+            OptionalLong timestampMs,
+            OptionalLong windowStartMs,
+            OptionalLong windowEndMs) {}
+}

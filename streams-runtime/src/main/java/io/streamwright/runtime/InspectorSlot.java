@@ -1,0 +1,85 @@
+package io.streamwright.runtime;
+
+import io.streamwright.ClassLoading;
+import io.streamwright.StreamsConfig;
+import io.streamwright.errors.StreamsException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds an application's {@link Inspector} from its start to its close, if one is configured. Thread-safe. */
+final class InspectorSlot {
+
+    private static final Logger LOG = LoggerFactory.getLogger(InspectorSlot.class);
+
+    private static final String BUILT_IN = "io.streamwright.inspector.HttpInspectorProvider";
+
+    private @Nullable Inspector inspector;
+
+    /**
+     * Starts the inspector if {@code inspect.listen} is set.
+     *
+     * @throws ConfigException if the host is unknown or the inspector's artifact is missing
+     * @throws StreamsException if the address cannot be bound
+     */
+    synchronized void open(Inspector.Instance instance) {
+        String listen = instance.config().getString(StreamsConfig.INSPECT_LISTEN_CONFIG);
+        if (listen.isEmpty()) {
+            return;
+        }
+        String setting = StreamsConfig.INSPECT_LISTEN_CONFIG + " = " + listen;
+        Inspector.Provider provider = provider(setting);
+        int colon = listen.lastIndexOf(':');
+        String host = listen.substring(0, colon);
+        var address = new InetSocketAddress(host, Integer.parseInt(listen.substring(colon + 1)));
+        if (address.isUnresolved()) {
+            throw new ConfigException(
+                    setting + " is refused: the host is unknown. Use an address of this machine, such as 127.0.0.1.");
+        }
+        try {
+            inspector = provider.start(address, instance);
+        } catch (IOException e) {
+            throw new StreamsException(
+                    "the inspector cannot listen on " + setting + ": " + e.getMessage()
+                            + ". Use an address of this machine and a port that is free; port 0 takes any free one",
+                    e);
+        }
+        LOG.info(
+                "the inspector listens on http://{}:{}/",
+                host,
+                inspector.address().getPort());
+    }
+
+    private static Inspector.Provider provider(String setting) {
+        var registered = ServiceLoader.load(Inspector.Provider.class, ClassLoading.currentLoader());
+        try {
+            return registered
+                    .findFirst()
+                    .orElseGet(() -> ClassLoading.providers(Inspector.Provider.class, registered, BUILT_IN)
+                            .get(0));
+        } catch (IllegalStateException notFound) {
+            var missing = new ConfigException(setting + " needs the inspector, which is not on the class path."
+                    + " Add the dependency io.streamwright:streams-inspector, or remove the setting.");
+            missing.initCause(notFound.getCause());
+            throw missing;
+        }
+    }
+
+    synchronized Optional<InetSocketAddress> address() {
+        return Optional.ofNullable(inspector).map(Inspector::address);
+    }
+
+    /** Closes the inspector if it is open. */
+    synchronized void close() {
+        Inspector open = inspector;
+        inspector = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

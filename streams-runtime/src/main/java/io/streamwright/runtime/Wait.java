@@ -1,0 +1,55 @@
+package io.streamwright.runtime;
+
+/**
+ * The reason why a task produces no more output than it does.
+ *
+ * @param sentence names the partition, operator, store or transaction concerned. It is for people, and its wording may
+ *     change. It can quote an exception's message.
+ */
+public record Wait(Kind kind, String sentence) {
+
+    /** The causes of a wait. Later versions may add some. */
+    public enum Kind {
+        /** The task is processing records. */
+        NOTHING,
+        /** All input is processed. */
+        INPUT,
+        /** Results are held back until newer records advance stream time. */
+        STREAM_TIME,
+        /** The watermark is held back by an upstream task that has unread input. */
+        UPSTREAM,
+        /** The task pauses because it is too far ahead of other tasks in event time. */
+        THROTTLED,
+        /** Queued records wait for an empty input partition; see {@code max.task.idle.ms}. */
+        EMPTY_PARTITION,
+        /** An open transaction of another producer hides input or changelog records. */
+        OPEN_TRANSACTION,
+        /** The task's stores are being restored. */
+        RESTORE,
+        /** The task starts when the global stores are restored. */
+        GLOBAL_RESTORE,
+        /** The log does not respond. */
+        BROKER,
+        /** The task is opening its transactional id, or its commit or abort takes long. */
+        TRANSACTION,
+        /** An operator of this task takes long for its records. */
+        PROCESSOR,
+        /** The task's thread is occupied with another task. */
+        THREAD,
+        /** The task will try again after an error. */
+        BACKOFF,
+        /** A write waits for space on the disk. */
+        DISK,
+        /** The application is paused. */
+        PAUSED,
+        /** The task is assigned but not open yet, or is being handed over. */
+        REBALANCE,
+        /** The task has failed or is closed. */
+        STOPPED
+    }
+
+    @Override
+    public String toString() {
+        return sentence;
+    }
+}
