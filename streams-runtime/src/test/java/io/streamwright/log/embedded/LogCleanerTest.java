@@ -60,6 +60,35 @@ final class LogCleanerTest extends CleanerFixture {
     }
 
     @Test
+    void afterASlowCompaction_smallChangesWaitButLargeOnesDoNot() {
+        create("cleanup.policy=compact");
+        commit(0, updates("first"));
+        beforeCleanerRequest = () -> clock.advance(Duration.ofSeconds(1));
+        cleaner.step();
+        beforeCleanerRequest = () -> {};
+
+        commit(0, updates("again"));
+        cleaner.step();
+        assertThat(read()).hasSize(8);
+
+        for (int update = 0; update < 4; update++) {
+            commit(0, updates("later"));
+        }
+        cleaner.step();
+        assertThat(read()).hasSize(4);
+
+        commit(0, updates("final"));
+        cleanAfter(60_000);
+        assertThat(read().values()).hasSize(4).allMatch(record -> record.endsWith("final"));
+    }
+
+    private static String[] updates(String value) {
+        return IntStream.range(0, 4)
+                .mapToObj(key -> key + "=" + value.repeat(100))
+                .toArray(String[]::new);
+    }
+
+    @Test
     void undecidedTransaction_stopsRetention() {
         create("retention.ms=1 retention.bytes=0");
         commit(0, "a=1");

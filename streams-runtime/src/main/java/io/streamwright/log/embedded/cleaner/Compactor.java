@@ -31,6 +31,12 @@ final class Compactor {
      */
     private static final double WORTHWHILE_SHARE = 0.9;
 
+    /**
+     * The uncompacted share of a partition from which it is compacted even though the cleaner is throttled. It bounds
+     * the partition at four times its compacted size.
+     */
+    private static final double THROTTLED_DIRTY_RATIO = 0.75;
+
     private static final int PASSES_PER_LAG = 4;
 
     private final CleanupPolicy.Compaction settings;
@@ -44,10 +50,14 @@ final class Compactor {
         this.settings = settings;
     }
 
-    /** Compacts the partition if its uncompacted records are large or old enough, or tombstones have expired. */
-    void run(CleaningPass pass) {
+    /**
+     * Compacts the partition if its uncompacted records are large or old enough, or tombstones have expired.
+     *
+     * @param throttled whether the cleaner has used up its share of time, so that more uncompacted records are tolerated
+     */
+    void run(CleaningPass pass, boolean throttled) {
         long horizon = advanceHorizon(pass);
-        if (horizon == 0 && !isDue(pass)) {
+        if (horizon == 0 && !isDue(pass, Math.max(settings.minDirtyRatio(), throttled ? THROTTLED_DIRTY_RATIO : 0))) {
             return;
         }
         OffsetMap latest = new OffsetMap();
@@ -68,7 +78,7 @@ final class Compactor {
                 break;
             }
         }
-        new Rewrite(pass, latest, horizon).upTo(endOffset);
+        new Rewrite(pass, latest, endOffset, horizon).run();
         firstDirty = null;
     }
 
@@ -89,7 +99,7 @@ final class Compactor {
         return pass.hasReaderBefore(horizon) ? 0 : horizon;
     }
 
-    private boolean isDue(CleaningPass pass) {
+    private boolean isDue(CleaningPass pass, double minDirtyRatio) {
         if (pass.dirtyOffset() >= pass.visible().stableOffset()) {
             return false;
         }
@@ -102,7 +112,7 @@ final class Compactor {
         // Records within the lag count as dirty, so without a pause each batch that leaves it would start a pass.
         boolean hasPaused = Math.abs(pass.nowMs() - stoppedByLagAtMs) >= settings.minLagMs() / PASSES_PER_LAG;
         boolean isWorthwhile = hasPaused
-                && dirtyBytes >= settings.minDirtyRatio() * pass.sizeBytes()
+                && dirtyBytes >= minDirtyRatio * pass.sizeBytes()
                 && (dirtyBytes >= settings.segmentBytes() || ageMs >= settings.segmentMs());
         return (isWorthwhile || ageMs >= settings.maxLagMs()) && pass.hasReached(firstDirty, settings.minLagMs());
     }
@@ -111,18 +121,29 @@ final class Compactor {
     private static final class Rewrite {
         private final CleaningPass pass;
         private final OffsetMap latest;
+        /** The records from this offset up to {@code endOffset} were entered in {@code latest}. */
+        private final long dirtyOffset;
+
+        private final long endOffset;
+        /** The offsets in {@code latest}, ascending. Walking them is cheaper than looking up each mapped record. */
+        private final long[] latestOffsets;
+
         private final long horizon;
+        private int nextLatest;
         private long cleanBytes;
         /** The offset after the last tombstone that was kept; 0 if there is none. */
         private long tombstonesEnd;
 
-        Rewrite(CleaningPass pass, OffsetMap latest, long horizon) {
+        Rewrite(CleaningPass pass, OffsetMap latest, long endOffset, long horizon) {
             this.pass = pass;
             this.latest = latest;
+            this.dirtyOffset = pass.dirtyOffset();
+            this.endOffset = endOffset;
+            this.latestOffsets = latest.sortedOffsets();
             this.horizon = horizon;
         }
 
-        void upTo(long endOffset) {
+        void run() {
             pass.chunks(pass.startOffset(), endOffset).forEach(this::rewrite);
             Tombstones tombstones = pass.checkpoint().tombstones();
             if (tombstones.nextHorizon() <= horizon) {
@@ -154,7 +175,8 @@ final class Compactor {
             for (LogRecord record : pass.committed(batch)) {
                 byte[] key = record.key();
                 boolean isTombstone = key != null && record.value() == null;
-                if ((key != null && latest.get(key) > record.offset()) || (isTombstone && record.offset() < horizon)) {
+                if ((key != null && isOverwritten(key, record.offset()))
+                        || (isTombstone && record.offset() < horizon)) {
                     continue;
                 }
                 kept.add(record);
@@ -163,6 +185,17 @@ final class Compactor {
                 }
             }
             return kept;
+        }
+
+        /** Returns whether the key has a later record. Must be called in offset order. */
+        private boolean isOverwritten(byte[] key, long offset) {
+            if (offset < dirtyOffset || offset >= endOffset) {
+                return latest.get(key) > offset;
+            }
+            while (latestOffsets[nextLatest] < offset) {
+                nextLatest++;
+            }
+            return latestOffsets[nextLatest] != offset;
         }
 
         private static long sizeOf(List<RecordBatch> batches) {

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies each topic's cleanup policy. A partition that fails is retried later, and holds up no other.
  *
+ * <p>Compaction competes with the application for the processor, and costs less per record the longer it waits. So after
+ * cleaning, the cleaner is throttled for nine times as long as that took, and compacts only what cannot wait.
+ *
  * <p>One thread calls {@link #run} or {@link #step}; any thread may call {@link #stop}.
  */
 public final class LogCleaner {
@@ -34,6 +37,7 @@ public final class LogCleaner {
     private static final Duration INTERVAL = Duration.ofMillis(500);
     private static final long RECLAIM_INTERVAL_MS = 5_000;
     private static final long PAUSE_AFTER_FAILURE_MS = 30_000;
+    private static final int THROTTLED_TIME_PER_BUSY_TIME = 9;
 
     private final LogStorage storage;
     private final PublishedTopics topics;
@@ -46,6 +50,8 @@ public final class LogCleaner {
     private final Map<String, Long> failedAtMs = new HashMap<>();
 
     private long reclaimedAtMs;
+    /** In monotonic time. */
+    private long throttledUntilMs = Long.MIN_VALUE;
 
     /**
      * Creates a cleaner that reads batches from {@code storage} and leaves all writes to the log's event loop.
@@ -83,13 +89,17 @@ public final class LogCleaner {
     public void step() {
         cleaners.keySet().removeIf(PartitionView::isDeleted);
         failedAtMs.values().removeIf(timeMs -> Math.abs(clock.nowMs() - timeMs) >= PAUSE_AFTER_FAILURE_MS);
+        long startMs = clock.monotonicMs();
+        boolean throttled = startMs < throttledUntilMs;
         for (PublishedTopic topic : topics.all()) {
             for (PartitionView view : topic.views()) {
                 if (hasUndroppedBatches(view) || !topic.policy().equals(CleanupPolicy.KEEP_ALL)) {
-                    attempt("partition " + view.key().topicPartition(), () -> clean(topic, view));
+                    attempt("partition " + view.key().topicPartition(), () -> clean(topic, view, throttled));
                 }
             }
         }
+        long endMs = clock.monotonicMs();
+        throttledUntilMs = Math.max(throttledUntilMs, endMs + THROTTLED_TIME_PER_BUSY_TIME * (endMs - startMs));
         attempt("the files", () -> {
             if (storage.maintain(Math.abs(clock.nowMs() - reclaimedAtMs) < RECLAIM_INTERVAL_MS)) {
                 reclaimedAtMs = clock.nowMs();
@@ -127,7 +137,7 @@ public final class LogCleaner {
         }
     }
 
-    private void clean(PublishedTopic topic, PartitionView view) {
+    private void clean(PublishedTopic topic, PartitionView view, boolean throttled) {
         if (hasUndroppedBatches(view)) {
             CompletableFuture<@Nullable Void> reply = new CompletableFuture<>();
             loop.accept(new TrimPartitions(Map.of(view.key(), 0L), reply));
@@ -145,7 +155,7 @@ public final class LogCleaner {
                         || policy.compaction().isPresent())) {
             measure(pass);
         }
-        known.compactor().ifPresent(compactor -> compactor.run(pass));
+        known.compactor().ifPresent(compactor -> compactor.run(pass, throttled));
         known.retention().run(pass);
     }
 

@@ -53,6 +53,18 @@ final class OffsetMap {
         return entry == 0 ? NONE : entries.getLong((int) entry);
     }
 
+    /** Returns the latest offsets of all keys, in ascending order. */
+    long[] sortedOffsets() {
+        long[] offsets = new long[count];
+        int position = 1;
+        for (int index = 0; index < count; index++) {
+            offsets[index] = entries.getLong(position);
+            position += HEADER_BYTES + entries.getInt(position + Long.BYTES);
+        }
+        Arrays.sort(offsets);
+        return offsets;
+    }
+
     long sizeBytes() {
         return entries.position() + (long) Long.BYTES * slots.length;
     }
