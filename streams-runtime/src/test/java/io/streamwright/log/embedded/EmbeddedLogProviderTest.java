@@ -3,15 +3,19 @@ package io.streamwright.log.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogGauge;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TopicWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +35,22 @@ final class EmbeddedLogProviderTest {
         }
         try (LogClient log = Logs.open(address(), Map.of("embedded.flush", "os"))) {
             assertThat(log.topics().names()).containsExactly("t");
+        }
+    }
+
+    @Test
+    void diskGauges_followTheWrittenBytes() {
+        try (LogClient log = Logs.open(address(), Map.of())) {
+            Map<String, LogGauge> gauges = Maps.uniqueIndex(log.gauges(), LogGauge::name);
+            log.topics().create(new TopicSpec("t", 1, Map.of()));
+            long emptyBytes = gauges.get("disk-used-bytes").value().getAsLong();
+
+            try (var writer = TopicWriter.open(log, "t", new StringSerializer(), new StringSerializer(), "w")) {
+                writer.write("key", "x".repeat(500_000));
+            }
+
+            assertThat(gauges.get("disk-used-bytes").value().getAsLong()).isGreaterThan(emptyBytes + 500_000);
+            assertThat(gauges.get("disk-free-bytes").value().getAsLong()).isPositive();
         }
     }
 

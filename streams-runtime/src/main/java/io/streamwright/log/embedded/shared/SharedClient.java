@@ -2,6 +2,7 @@ package io.streamwright.log.embedded.shared;
 
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogGauge;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
@@ -11,7 +12,9 @@ import io.streamwright.log.WriterOptions;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.socket.Connection;
 import io.streamwright.log.embedded.socket.Request;
+import io.streamwright.log.embedded.storage.DiskUsage;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -83,6 +86,14 @@ final class SharedClient implements LogClient {
         LogClient pinned = pin.get();
         opened.put(pinned, pinned::close);
         return pinned.join(options);
+    }
+
+    @Override
+    public List<LogGauge> gauges() {
+        DiskUsage disk = new DiskUsage(directory);
+        return List.of(
+                new LogGauge("disk-used-bytes", "The size of the embedded log's files", disk::usedBytes),
+                new LogGauge("disk-free-bytes", "The free space on the embedded log's file system", disk::freeBytes));
     }
 
     private void checkOpen() {

@@ -1,0 +1,20 @@
+package io.streamwright.log.embedded.storage;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/** Measures the disk space of the log in a directory. Any process may do so, also while another has the log open. */
+public record DiskUsage(Path directory) {
+    /** Returns the total size of the log's files; 0 if the directory cannot be read. */
+    public long usedBytes() {
+        // File.length returns 0 for a file that RocksDB has deleted since the listing, where Files.size would throw.
+        File[] files = directory.resolve(LogFiles.DATABASE).toFile().listFiles();
+        return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
+    }
+
+    /** Returns the space that this process can still use on the log's file system; 0 if the directory is gone. */
+    public long freeBytes() {
+        return directory.toFile().getUsableSpace();
+    }
+}
