@@ -18,10 +18,10 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.embedded.storage.DiskUsage;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.QueryableStoreTypes;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,8 +45,11 @@ final class LogSoakTest {
     private static final int KEYS = 10_000;
     private static final int PARTITIONS = 4;
     private static final int UPDATES_PER_COMMIT = 10_000;
-    /** Keeps the writer from running so far ahead that retention deletes unread input. */
-    private static final long MAX_LAG = 500_000;
+    /**
+     * Keeps the writer from running so far ahead that retention deletes unread input. Tasks get equal time, so the whole
+     * lag ends up in the partition with the most keys, which retains about 400,000 records.
+     */
+    private static final long MAX_LAG = 200_000;
 
     private static final double MB = 1e6;
     private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -106,7 +109,7 @@ final class LogSoakTest {
                         writer.commit();
                         int tenth = (int) (written * peaks.length / updates);
                         peaks[tenth] = Math.max(peaks[tenth], sizeBytes(directory));
-                        awaitProcessed(processed, written - MAX_LAG);
+                        awaitProcessed(app, processed, written - MAX_LAG);
                     }
                 }
                 writer.commit();
@@ -131,11 +134,12 @@ final class LogSoakTest {
         }
     }
 
-    private static void awaitProcessed(AtomicLong processed, long records) {
+    private static void awaitProcessed(StreamsApp app, AtomicLong processed, long records) {
         if (processed.get() < records) {
             await().pollInSameThread()
                     .pollInterval(Duration.ofMillis(5))
                     .atMost(PATIENCE)
+                    .failFast("the application failed", () -> app.failure().isPresent())
                     .until(() -> processed.get() >= records);
         }
     }
@@ -217,8 +221,6 @@ final class LogSoakTest {
     }
 
     private static long sizeBytes(Path directory) {
-        return Arrays.stream(directory.resolve("log").toFile().listFiles())
-                .mapToLong(File::length)
-                .sum();
+        return new DiskUsage(directory).usedBytes();
     }
 }
