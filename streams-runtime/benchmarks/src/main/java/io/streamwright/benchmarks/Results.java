@@ -2,6 +2,7 @@ package io.streamwright.benchmarks;
 
 import com.google.common.math.Quantiles;
 import io.streamwright.benchmarks.trial.Engine;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -10,6 +11,10 @@ import java.util.stream.DoubleStream;
 
 /** The results of all runs of one workload, by engine. A figure without a successful run is NaN. */
 record Results<R>(Map<Engine, List<R>> runs) {
+    Results() {
+        this(new EnumMap<>(Engine.class));
+    }
+
     double median(Engine engine, ToDoubleFunction<R> figure) {
         double[] values = values(engine, figure).toArray();
         return values.length == 0 ? Double.NaN : Quantiles.median().compute(values);

@@ -9,7 +9,6 @@ import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.examples.Console;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +28,7 @@ final class Suite {
     private final Console console;
     private final int runs;
     private final int scalePercent;
-    private Results<Throughput> sumAtFourPartitions = new Results<>(Map.of());
+    private Results<Throughput> sumAtFourPartitions = new Results<>();
     private boolean allPassed = true;
 
     Suite(Testbed testbed, Console console, int runs, int scalePercent) {
@@ -158,24 +157,32 @@ final class Suite {
     /** Compares windows behind a repartition with and without watermarks. */
     private void watermarks(List<Engine> engines, Function<Engine, Input> input)
             throws IOException, InterruptedException {
-        // This order cancels a steady drift of the machine and the broker.
-        for (String enabled : List.of("true", "false", "false", "true")) {
-            Map<String, String> settings = Map.of(EngineSettings.REPARTITION, "true", "watermarks.enabled", enabled);
-            Results<Throughput> rates = repeat(engines, Trial.Mode.REHEARSED, input, settings, this::measureThroughput);
-            Results<Latency> latencies = repeat(
-                    engines,
-                    Trial.Mode.LATENCY,
-                    engine -> Workload.LATENCY
-                            .input(engine)
-                            .withRecords(Latency.inputRecords(rate(engine), testbed.seconds())),
-                    settings,
-                    this::measureLatency);
-            new Table<>("watermarks.enabled=" + enabled, latencies)
-                    .column("records/s", "%,.0f", engine -> rates.median(engine, Throughput::recordsPerSecond))
-                    .median("p50 ms", "%.0f", Latency::p50Ms)
-                    .median("p99 ms", "%.0f", Latency::p99Ms)
-                    .print(console);
+        Function<Engine, Input> paced = engine ->
+                Workload.LATENCY.input(engine).withRecords(Latency.inputRecords(rate(engine), testbed.seconds()));
+        Comparison<Throughput> rates = compareWatermarks(engines, Trial.Mode.REHEARSED, input, this::measureThroughput);
+        // The first of these trials is several times slower, while the broker compiles its code for the offset queries.
+        runEach(engines, Trial.Mode.LATENCY, paced, watermarks(true), this::measureLatency, new Results<>());
+        Comparison<Latency> latencies = compareWatermarks(engines, Trial.Mode.LATENCY, paced, this::measureLatency);
+        rates.print("watermarks, records/s", "%,.0f", Throughput::recordsPerSecond, console);
+        latencies.print("watermarks, p50 ms", "%.0f", Latency::p50Ms, console);
+        latencies.print("watermarks, p99 ms", "%.0f", Latency::p99Ms, console);
+    }
+
+    private <R> Comparison<R> compareWatermarks(
+            List<Engine> engines, Trial.Mode mode, Function<Engine, Input> input, Measurement<R> measurement)
+            throws IOException, InterruptedException {
+        Comparison<R> results = new Comparison<>(new Results<>(), new Results<>());
+        for (int run = 1; run <= runs; run++) {
+            // This order cancels a steady drift of the machine and the broker.
+            for (boolean on : List.of(true, false, false, true)) {
+                runEach(engines, mode, input, watermarks(on), measurement, on ? results.on() : results.off());
+            }
         }
+        return results;
+    }
+
+    private static Map<String, String> watermarks(boolean enabled) {
+        return Map.of(EngineSettings.REPARTITION, "true", "watermarks.enabled", Boolean.toString(enabled));
     }
 
     private static int rate(Engine engine) {
@@ -216,31 +223,42 @@ final class Suite {
             Map<String, String> settings,
             Measurement<R> measurement)
             throws IOException, InterruptedException {
-        Map<Engine, List<R>> results = new EnumMap<>(Engine.class);
+        Results<R> results = new Results<>();
         for (int run = 1; run <= runs; run++) {
-            for (Engine engine : engines) {
-                long startNanos = System.nanoTime();
-                List<R> passed = results.computeIfAbsent(engine, key -> new ArrayList<>());
-                Trial trial = testbed.prepare(engine, mode, input.apply(engine), settings);
-                long preparedNanos = System.nanoTime();
-                try {
-                    passed.add(measurement.of(trial));
-                    console.err()
-                            .printf(
-                                    Locale.ROOT,
-                                    "%s, run %d: output correct (%.0f s to prepare, %.0f s to run and check)%n",
-                                    engine,
-                                    run,
-                                    (preparedNanos - startNanos) / 1e9,
-                                    (System.nanoTime() - preparedNanos) / 1e9);
-                } catch (RuntimeException failure) {
-                    allPassed = false;
-                    console.printLine("%nFAILED: %s, run %d: %s", engine, run, failure);
-                }
-                testbed.discard(trial);
-            }
+            runEach(engines, mode, input, settings, measurement, results);
         }
-        return new Results<>(results);
+        return results;
+    }
+
+    /** Runs one trial of each engine, and adds the figures of those that pass to {@code results}. */
+    private <R> void runEach(
+            List<Engine> engines,
+            Trial.Mode mode,
+            Function<Engine, Input> input,
+            Map<String, String> settings,
+            Measurement<R> measurement,
+            Results<R> results)
+            throws IOException, InterruptedException {
+        for (Engine engine : engines) {
+            long startNanos = System.nanoTime();
+            List<R> passed = results.runs().computeIfAbsent(engine, key -> new ArrayList<>());
+            Trial trial = testbed.prepare(engine, mode, input.apply(engine), settings);
+            long preparedNanos = System.nanoTime();
+            try {
+                passed.add(measurement.of(trial));
+                console.err()
+                        .printf(
+                                Locale.ROOT,
+                                "%s: output correct (%.0f s to prepare, %.0f s to run and check)%n",
+                                engine,
+                                (preparedNanos - startNanos) / 1e9,
+                                (System.nanoTime() - preparedNanos) / 1e9);
+            } catch (RuntimeException failure) {
+                allPassed = false;
+                console.printLine("%nFAILED: %s: %s", engine, failure);
+            }
+            testbed.discard(trial);
+        }
     }
 
     private interface Measurement<R> {
