@@ -66,13 +66,16 @@ final class LogSoakTest {
         long updates = Long.getLong("soak.updates");
         count("warm-up", updates / 10, "compact");
         Run tenth = count("a tenth", updates / 10, "compact");
+        // This order cancels a steady drift of the machine.
         Run full = count("compacted", updates, "compact");
-        Run plain = count("not compacted", updates, "delete");
+        long plainMs = count("not compacted", updates, "delete").elapsedMs
+                + count("not compacted", updates, "delete").elapsedMs;
+        Run repeated = count("compacted", updates, "compact");
 
         System.out.printf(
                 "restore: %.2f times that of a tenth; throughput: %.0f %% of no compaction%n",
-                (double) full.restoreMs / tenth.restoreMs, 100.0 * plain.elapsedMs / full.elapsedMs);
-        assertThat(full.peakBytes / MB).isLessThan(300);
+                (double) full.restoreMs / tenth.restoreMs, 100.0 * plainMs / (full.elapsedMs + repeated.elapsedMs));
+        assertThat(Math.max(full.peakBytes, repeated.peakBytes) / MB).isLessThan(300);
     }
 
     private record Run(long elapsedMs, long peakBytes, long restoreMs) {}
