@@ -28,11 +28,12 @@ public final class GroupFormat {
     /**
      * The format version written at the start of subscription and assignment data. Version 2 adds a hash of the
      * topology to both. To assignments it also adds the topics that match source patterns, and the reason for rejecting
-     * a member.
+     * a member. Version 3 adds no fields; see {@link #acceptsPartitions}.
      */
-    private static final short VERSION = 2;
+    private static final short VERSION = 3;
 
     private static final short WITH_FINGERPRINT = 2;
+    private static final short WITH_PARTITIONS = 3;
 
     private GroupFormat() {}
 
@@ -90,6 +91,14 @@ public final class GroupFormat {
     }
 
     /**
+     * Returns whether the member that sent this subscription data may be assigned partitions. The consumer of an older
+     * version would try to read them, and fail.
+     */
+    static boolean acceptsPartitions(byte[] subscription) {
+        return read(subscription, (version, in) -> version >= WITH_PARTITIONS);
+    }
+
+    /**
      * Serializes the assignment that the group leader sends to one member.
      *
      * @param fingerprint the topology hash from that member's subscription, by which it can tell that the assignment is
@@ -122,18 +131,27 @@ public final class GroupFormat {
      */
     public static Optional<MemberAssignment> readPart(byte[] bytes, String fingerprint) {
         return read(bytes, (version, in) -> {
-            MemberAssignment part = new MemberAssignment(
-                    readTasks(in),
-                    readTasks(in),
-                    readByHost(in),
-                    readByHost(in),
-                    Duration.ofMillis(in.readLong()),
-                    in.readUTF(),
-                    version >= WITH_FINGERPRINT ? readTopics(in) : Set.of(),
-                    version >= WITH_FINGERPRINT ? in.readUTF() : "");
+            MemberAssignment part = readAssignment(version, in);
             String decidedFor = version >= WITH_FINGERPRINT ? in.readUTF() : "";
             return decidedFor.isEmpty() || decidedFor.equals(fingerprint) ? Optional.of(part) : Optional.empty();
         });
+    }
+
+    /** Deserializes an assignment, whichever topology it was computed for. */
+    static MemberAssignment readAssignment(byte[] bytes) {
+        return read(bytes, GroupFormat::readAssignment);
+    }
+
+    private static MemberAssignment readAssignment(short version, DataInputStream in) throws IOException {
+        return new MemberAssignment(
+                readTasks(in),
+                readTasks(in),
+                readByHost(in),
+                readByHost(in),
+                Duration.ofMillis(in.readLong()),
+                in.readUTF(),
+                version >= WITH_FINGERPRINT ? readTopics(in) : Set.of(),
+                version >= WITH_FINGERPRINT ? in.readUTF() : "");
     }
 
     private static Set<String> readTopics(DataInputStream in) throws IOException {

@@ -203,7 +203,7 @@ public final class GroupLeader {
      * Returns the id of the member that currently has each active task open. If two members report the same task, the
      * one from the later group generation wins.
      */
-    private static Map<TaskId, String> holders(Map<String, MemberState> members) {
+    static Map<TaskId, String> holders(Map<String, MemberState> members) {
         Map<TaskId, String> holders = new HashMap<>();
         members.entrySet().stream()
                 .sorted(Comparator.comparingInt(member -> member.getValue().generation()))

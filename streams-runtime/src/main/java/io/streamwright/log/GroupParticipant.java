@@ -1,6 +1,8 @@
 package io.streamwright.log;
 
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The callbacks through which a group member takes part in rebalances.
@@ -25,6 +27,17 @@ public interface GroupParticipant {
      * @return each member's assignment, by member id
      */
     Map<String, byte[]> lead(Map<String, byte[]> members);
+
+    /**
+     * Returns the partitions that each member reads, by member id; called on the group leader after {@link #lead}. The
+     * log shows them to its admin tools, and does not act on them.
+     *
+     * @param members the argument of {@code lead}
+     * @param assignments its result
+     */
+    default Map<String, Set<TopicPartition>> owners(Map<String, byte[]> members, Map<String, byte[]> assignments) {
+        return Map.of();
+    }
 
     /**
      * Called when a rebalance that includes this member has completed.

@@ -7,6 +7,7 @@ import io.streamwright.assign.GroupLeader;
 import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.TaskInfos;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.assign.TopologyAgreement;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.MemberOptions;
@@ -140,6 +141,12 @@ final class LocalMember implements RebalanceParticipant.Member {
     @Override
     public Map<TaskId, Long> positions(Set<TaskId> inUse) {
         return localState.positions(inUse);
+    }
+
+    @Override
+    public Set<TopicPartition> inputs(TaskId task) {
+        TaskSpec spec = layout.tasks().get(task);
+        return spec == null ? Set.of() : spec.inputs().keySet();
     }
 
     @Override

@@ -5,16 +5,18 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Configurable;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 
 /**
- * Carries member metadata and assignments in the user data of the consumer protocol. It assigns no partitions, because
- * readers are assigned those of their tasks manually.
+ * Carries member metadata and assignments in the user data of the consumer protocol. The partitions that it assigns
+ * only show their owners to Kafka's tools: readers are assigned those of their tasks manually.
  *
  * <p>Instantiated by the consumer of a {@link KafkaMembership}, and confined to that membership's thread.
  */
@@ -52,10 +54,19 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
         groupSubscription
                 .groupSubscription()
                 .forEach((member, subscription) -> introductions.put(member, bytes(subscription.userData())));
+        Map<String, byte[]> parts = rebalances.lead(introductions);
+        Map<String, Set<TopicPartition>> owners = rebalances.owners(introductions, parts);
         Map<String, Assignment> assignments = new HashMap<>();
-        rebalances
-                .lead(introductions)
-                .forEach((member, part) -> assignments.put(member, new Assignment(List.of(), ByteBuffer.wrap(part))));
+        parts.forEach((member, part) -> {
+            Subscription subscription =
+                    Objects.requireNonNull(groupSubscription.groupSubscription().get(member), member);
+            // A consumer rejects an assignment with a topic that it has not subscribed to yet.
+            Set<String> subscribed = Set.copyOf(subscription.topics());
+            List<TopicPartition> partitions = owners.getOrDefault(member, Set.of()).stream()
+                    .filter(partition -> subscribed.contains(partition.topic()))
+                    .toList();
+            assignments.put(member, new Assignment(partitions, ByteBuffer.wrap(part)));
+        });
         return new GroupAssignment(assignments);
     }
 
@@ -86,6 +97,9 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
          */
         Map<String, byte[]> lead(Map<String, byte[]> members);
 
+        /** Returns the partitions of each member, given the argument and the result of {@link #lead}. */
+        Map<String, Set<TopicPartition>> owners(Map<String, byte[]> members, Map<String, byte[]> assignments);
+
         /**
          * Called when the rebalance has completed.
          *
@@ -109,6 +123,11 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
 
         @Override
         public Map<String, byte[]> lead(Map<String, byte[]> members) {
+            throw outside();
+        }
+
+        @Override
+        public Map<String, Set<TopicPartition>> owners(Map<String, byte[]> members, Map<String, byte[]> assignments) {
             throw outside();
         }
 

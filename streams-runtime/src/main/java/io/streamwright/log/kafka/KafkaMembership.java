@@ -20,6 +20,8 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
@@ -144,13 +146,14 @@ final class KafkaMembership implements GroupMembership {
     private void run() {
         boolean leaves = true;
         try {
+            var unread = new UnreadPartitions(consumer);
             if (!options.patterns().isEmpty()) {
                 // The consumer matches topics every metadata.max.age.ms, and rejoins if the result changed.
-                consumer.subscribe(TopicPatterns.anyOf(options.topics(), options.patterns()));
+                consumer.subscribe(TopicPatterns.anyOf(options.topics(), options.patterns()), unread);
             } else if (options.topics().isEmpty()) {
                 consumer.subscribe(NO_TOPIC);
             } else {
-                consumer.subscribe(options.topics());
+                consumer.subscribe(options.topics(), unread);
             }
             boolean goesOn = true;
             while (goesOn && !closing) {
@@ -247,6 +250,10 @@ final class KafkaMembership implements GroupMembership {
             return overtaken;
         }
         return refused;
+    }
+
+    Map<MetricName, ? extends Metric> metrics() {
+        return consumer.metrics();
     }
 
     @Override

@@ -3,12 +3,14 @@ package io.streamwright.log.kafka;
 import io.streamwright.log.GroupParticipant;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -112,6 +114,11 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
     @Override
     public Map<String, byte[]> lead(Map<String, byte[]> members) {
         return participant.lead(members);
+    }
+
+    @Override
+    public Map<String, Set<TopicPartition>> owners(Map<String, byte[]> members, Map<String, byte[]> assignments) {
+        return participant.owners(members, assignments);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.streamwright.assign.GroupLeader;
 import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.MemberState;
+import io.streamwright.assign.PartitionOwners;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.loop.Clock;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -135,6 +137,11 @@ public final class RebalanceParticipant implements GroupParticipant {
     }
 
     @Override
+    public Map<String, Set<TopicPartition>> owners(Map<String, byte[]> members, Map<String, byte[]> assignments) {
+        return PartitionOwners.of(members, assignments, local::inputs);
+    }
+
+    @Override
     public synchronized void assigned(int newGeneration, byte[] bytes) {
         Optional<MemberAssignment> assignment = GroupFormat.readPart(bytes, leader.fingerprint());
         if (assignment.isPresent()) {
@@ -232,6 +239,9 @@ public final class RebalanceParticipant implements GroupParticipant {
          * @param inUse the active tasks whose stores are open or about to open, which are omitted
          */
         Map<TaskId, Long> positions(Set<TaskId> inUse);
+
+        /** Returns the input partitions of any task of the application; empty for an unknown task. */
+        Set<TopicPartition> inputs(TaskId task);
 
         /**
          * Prepares for an assignment before the workers get it. Returns false to request another rebalance.

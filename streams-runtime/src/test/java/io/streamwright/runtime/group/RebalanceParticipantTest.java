@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** The subscription that an instance sends after each assignment. */
@@ -125,6 +126,11 @@ final class RebalanceParticipantTest {
         public Map<TaskId, Long> positions(Set<TaskId> inUse) {
             untouchable.add(inUse);
             return Map.of();
+        }
+
+        @Override
+        public Set<TopicPartition> inputs(TaskId task) {
+            return Set.of(new TopicPartition("in", task.partition()));
         }
 
         @Override
