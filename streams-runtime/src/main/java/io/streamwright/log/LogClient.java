@@ -114,7 +114,7 @@ public interface LogClient extends AutoCloseable {
         return List.of();
     }
 
-    /** Returns the current metrics of the Kafka clients behind this client and its readers, writers and memberships. */
+    /** Returns a live view of the metrics of the Kafka clients that this client has open. */
     default Map<MetricName, ? extends Metric> clientMetrics() {
         return Map.of();
     }

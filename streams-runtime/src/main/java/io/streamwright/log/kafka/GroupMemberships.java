@@ -6,6 +6,7 @@ import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -144,6 +145,12 @@ final class GroupMemberships implements AutoCloseable {
             taken.remove(groupId, entry);
             entry.identity.ifPresent(MemberIdentity::close);
         }
+    }
+
+    List<KafkaMembership> all() {
+        return taken.values().stream()
+                .flatMap(entry -> entry.membership.stream())
+                .toList();
     }
 
     /** Closes all memberships of this client. */

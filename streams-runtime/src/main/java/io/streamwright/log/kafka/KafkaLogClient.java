@@ -19,6 +19,7 @@ import io.streamwright.log.kafka.access.ConnectionCheck;
 import io.streamwright.loop.BlockingCalls;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.LastSteps;
+import io.streamwright.metrics.MergedMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -201,6 +204,20 @@ final class KafkaLogClient implements LogClient {
                 .forEach(writer -> request.ask(writer.transactionalId(), writer::instanceId)
                         .ifPresent(id -> producers.put(writer.transactionalId(), id)));
         return new InstanceIds(request.ask("admin", admin::clientInstanceId), consumers, producers);
+    }
+
+    @Override
+    public Map<MetricName, ? extends Metric> clientMetrics() {
+        return new MergedMetrics(() -> {
+            List<Map<MetricName, ? extends Metric>> all = new ArrayList<>();
+            if (!closed.get()) {
+                all.add(admin.metrics());
+                memberships.all().forEach(membership -> all.add(membership.metrics()));
+                readers.forEach(reader -> all.add(reader.metrics()));
+                writers.stream().filter(writer -> !writer.isClosed()).forEach(writer -> all.add(writer.metrics()));
+            }
+            return all;
+        });
     }
 
     private void checkOpen() {

@@ -24,6 +24,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -98,6 +100,11 @@ final class KafkaReader implements LogReader {
     /** Returns the consumer's client instance id. Thread-safe. */
     Uuid instanceId(Duration timeout) {
         return consumer.clientInstanceId(timeout);
+    }
+
+    /** Returns the consumer's metrics. Thread-safe. */
+    Map<MetricName, ? extends Metric> metrics() {
+        return consumer.metrics();
     }
 
     @Override

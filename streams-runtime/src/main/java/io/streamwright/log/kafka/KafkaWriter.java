@@ -24,6 +24,8 @@ import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -104,6 +106,11 @@ final class KafkaWriter implements TransactionalWriter {
     /** Returns the producer's client instance id. Thread-safe. */
     Uuid instanceId(Duration timeout) {
         return producer.clientInstanceId(timeout);
+    }
+
+    /** Returns the producer's metrics. Thread-safe. */
+    Map<MetricName, ? extends Metric> metrics() {
+        return producer.metrics();
     }
 
     boolean isClosed() {
