@@ -29,6 +29,10 @@ final class MergedIterator implements StoreIterator {
 
     private boolean closed;
 
+    // For the metrics of OpenIterators.
+    long timerStart;
+    long firstSeenMs = Long.MAX_VALUE;
+
     /**
      * Creates an iterator positioned at the first entry.
      *

@@ -1,5 +1,8 @@
 package io.streamwright.store;
 
+import io.streamwright.loop.Clock;
+import io.streamwright.metrics.MetricGroup;
+import io.streamwright.metrics.SampledTimer;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.view.IteratorCallSite;
 import java.util.ArrayList;
@@ -36,6 +39,9 @@ final class OpenIterators {
     /** The call site of each open iterator. */
     private final List<String> openedAt = new ArrayList<>();
 
+    private final SampledTimer durations = new SampledTimer();
+
+    private long oldestOpenedMs = Long.MAX_VALUE;
     private boolean anyLeaked;
     private long warnsFrom = FIRST_WARNING;
 
@@ -45,11 +51,13 @@ final class OpenIterators {
 
     void add(MergedIterator iterator) {
         boolean noted = anyLeaked || openedAt.size() >= NOTED_FROM;
+        iterator.timerStart = durations.start();
         open.add(iterator);
         openedAt.add(noted ? IteratorCallSite.find() : NOT_NOTED);
     }
 
     void remove(MergedIterator iterator) {
+        durations.stop(iterator.timerStart);
         int index = open.lastIndexOf(iterator);
         open.remove(index);
         openedAt.remove(index);
@@ -61,6 +69,24 @@ final class OpenIterators {
 
     int count() {
         return openedAt.size();
+    }
+
+    void publishMetrics(MetricGroup state) {
+        state.sampleWith(durations);
+        state.avgAndMax("iterator-duration", "time in ns for which a processor's iterator is open", durations.nanos());
+        state.everySecond(this::noteAges);
+    }
+
+    /** Dates the iterators that stay open between records, which saves reading the clock for all others. */
+    private void noteAges() {
+        long nowMs = Clock.system().nowMs();
+        open.forEach(iterator -> iterator.firstSeenMs = Math.min(iterator.firstSeenMs, nowMs));
+        oldestOpenedMs = open.isEmpty() ? Long.MAX_VALUE : open.get(0).firstSeenMs;
+    }
+
+    /** Returns about when the oldest open iterator was opened; {@link Long#MAX_VALUE} if there is none. */
+    long oldestOpenedMs() {
+        return oldestOpenedMs;
     }
 
     /** Checks for leaks and warns if there are many. Called while no record is being processed. */

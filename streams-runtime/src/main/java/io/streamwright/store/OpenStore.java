@@ -106,6 +106,15 @@ record OpenStore(
         return definition.changelog().map(nextOffsets::get).orElse(0L) > position();
     }
 
+    /** Ends a commit whose changes were written to the storage in the given time. */
+    void committed(long elapsedNanos) {
+        Overlay changes = bytes.committing();
+        if (changes != null && !changes.isEmpty()) {
+            bytes.meter().committed(elapsedNanos);
+        }
+        bytes.afterCommit();
+    }
+
     /** Returns whether any of the changes produces a changelog record. */
     private boolean isLogged(Overlay changes) {
         return changes.anyWrite(write -> keys.toChangelog(write, layout.valueLayout()) != null);

@@ -1,6 +1,9 @@
 package io.streamwright.store;
 
 import io.streamwright.log.LogRecord;
+import io.streamwright.metrics.MetricGroup;
+import io.streamwright.metrics.Sampler;
+import io.streamwright.metrics.Samples;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.state.BufferStoreSpec;
 import io.streamwright.store.buffer.BufferFormat;
@@ -31,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         implements TimeOrderedBuffer<K, V>, TransactionalStore.Follower {
     private final BufferStoreSpec<K, V> spec;
+    private final Sampler changes = new Sampler();
+    private final Samples counts = new Samples();
+    private final Samples sizes = new Samples();
     /** The index of the buffered updates by time, in eviction order; null until it is first needed. */
     private @Nullable TimeOrder order;
 
@@ -49,6 +55,21 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         order = null;
         if (bytes instanceof TransactionalStore transactions) {
             transactions.follow(this);
+        }
+    }
+
+    void publishMetrics(MetricGroup state) {
+        state.sampleWith(changes);
+        state.avgAndMax("suppression-buffer-count", "number of buffered updates", counts);
+        state.avgAndMax("suppression-buffer-size", "size of the buffered updates in bytes", sizes);
+        state.everySecond(this::sampleSize);
+    }
+
+    private void sampleSize() {
+        TimeOrder known = order;
+        if (known != null) {
+            counts.record(known.size());
+            sizes.record((double) known.bytes());
         }
     }
 
@@ -123,6 +144,9 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
         order().add(key, added);
         binding.bytes().put(stored, added.toBytes());
+        if (changes.next()) {
+            sampleSize();
+        }
     }
 
     private static <K, V> byte @Nullable [] valueBytes(Binding<K, V> binding, @Nullable V value) {

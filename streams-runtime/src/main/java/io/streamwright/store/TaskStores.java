@@ -6,8 +6,10 @@ import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.loop.Clock;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.store.committed.Checkpoint;
@@ -64,6 +66,8 @@ public final class TaskStores implements AutoCloseable {
     private boolean sealed;
 
     private long sealedAtMs;
+    private long restoredRecords;
+    private long restoredBatches;
     private boolean closed;
 
     private TaskStores(TaskStoresOptions options, Owner owner) {
@@ -167,6 +171,11 @@ public final class TaskStores implements AutoCloseable {
                         new WaitingWindows(count, oldest.firstTimeMs(), oldest.streamTimeMs(), slowestInput.get()));
     }
 
+    /** Returns the names of the stores in which {@code suppress} buffers updates. */
+    public List<String> suppressionBuffers() {
+        return buffers.stream().map(SuppressionBuffer::name).toList();
+    }
+
     /** Returns the partition that a store is restored from; empty if logging is off. */
     public Optional<TopicPartition> changelog(String store) {
         return named(store).definition().changelog();
@@ -200,12 +209,20 @@ public final class TaskStores implements AutoCloseable {
                     + " cannot be restored while a transaction has changed the task's stores");
         }
         restored.checkAdvance(nextOffset, options);
+        long startNanos = Clock.system().nanoTime();
         RestoreThrough through = restoredThrough.get(store);
         if (through != null) {
             restoreThrough(restored, through, records, nextOffset);
-            return;
+        } else {
+            copy(restored, records, nextOffset);
         }
-        CustomStore custom = customs.get(store);
+        restoredRecords += records.size();
+        restoredBatches++;
+        restored.bytes().meter().restored(Clock.system().nanoTime() - startNanos);
+    }
+
+    private void copy(OpenStore restored, List<LogRecord> records, long nextOffset) {
+        CustomStore custom = customs.get(restored.name());
         if (custom != null) {
             custom.restore(records);
         }
@@ -379,6 +396,26 @@ public final class TaskStores implements AutoCloseable {
         return open;
     }
 
+    /** Returns the number of changelog records restored since the stores were opened. */
+    public long restoredRecords() {
+        return restoredRecords;
+    }
+
+    /** Returns the number of calls of {@link #restore}. */
+    public long restoredBatches() {
+        return restoredBatches;
+    }
+
+    /** Adds the metrics of each store, except for custom stores that wrap no built-in one. */
+    public void publishMetrics(MetricGroup task) {
+        for (OpenStore store : stores.values()) {
+            CustomStore custom = customs.get(store.name());
+            if (custom == null || custom.wrapsBuiltIn()) {
+                StoreMetrics.publish(store, view, task);
+            }
+        }
+    }
+
     /** Returns the estimated heap usage of uncommitted writes. */
     public long uncommittedBytes() {
         long bytes = 0;
@@ -449,6 +486,7 @@ public final class TaskStores implements AutoCloseable {
         if (!sealed) {
             throw new IllegalStateException("task " + options.taskId() + " has no sealed transaction to commit");
         }
+        long startNanos = Clock.system().nanoTime();
         // Validate all updates before writing any.
         Map<CommittedStorage, List<StoreUpdate>> updates = new LinkedHashMap<>();
         for (OpenStore store : stores.values()) {
@@ -463,7 +501,8 @@ public final class TaskStores implements AutoCloseable {
         }
         stores.values().forEach(store -> store.bytes().beforeWrite());
         view.commit(consumed, () -> updates.forEach(CommittedStorage::write));
-        stores.values().forEach(store -> store.bytes().afterCommit());
+        long elapsedNanos = Clock.system().nanoTime() - startNanos;
+        stores.values().forEach(store -> store.committed(elapsedNanos));
         stores.values().forEach(store -> store.bytes().iterators().checkForLeaks(options.taskId()));
         sealed = false;
         stores.values().forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));

@@ -4,6 +4,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Owner;
+import io.streamwright.metrics.StoreMeter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.Overlay.Change;
 import io.streamwright.store.committed.BytesIterator;
@@ -40,6 +41,7 @@ public class TransactionalStore implements StoreBytes {
     private final Supplier<Map<TopicPartition, Long>> consumed;
     private final OpenIterators iterators;
     private final Prefetcher prefetcher;
+    private final StoreMeter meter = StoreMeter.create();
     private Overlay open = new Overlay();
     /** The writes of the transaction whose commit is in flight, or null. */
     private @Nullable Overlay committing;
@@ -291,7 +293,13 @@ public class TransactionalStore implements StoreBytes {
 
     @Override
     public long uncommittedBytes() {
-        return open.bytes() + (committing == null ? 0 : committing.bytes());
+        Overlay older = committing; // read once, because metrics call this from other threads
+        return open.bytes() + (older == null ? 0 : older.bytes());
+    }
+
+    @Override
+    public StoreMeter meter() {
+        return meter;
     }
 
     /** Removes and returns the open transaction's writes, so that a restore can apply them to committed state. */

@@ -3,6 +3,8 @@ package io.streamwright.store;
 import io.streamwright.KeyValue;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.log.LogRecord;
+import io.streamwright.metrics.SampledTimer;
+import io.streamwright.metrics.StoreMeter;
 import io.streamwright.state.KeepsHeaders;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
@@ -21,6 +23,7 @@ import io.streamwright.topology.TableStore;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.function.Function;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -61,21 +64,30 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
     @Override
     public StoredRow<K, V> row(K key) {
         Binding<K, V> binding = binding();
+        long start = binding.meter().get().start();
         Row<K, V> row = binding.keyRow(key);
-        return row.holding(binding.bytes().get(row.keyBytes()));
+        byte[] present = binding.bytes().get(row.keyBytes());
+        binding.meter().get().stop(start);
+        return row.holding(present);
     }
 
     @Override
     public StoredRow<K, V> write(K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> previous) {
+        Binding<K, V> binding = binding();
+        long start = binding.meter().put().start();
         Row<K, V> row =
-                binding().row(key, ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), previous);
+                binding.row(key, ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), previous);
         put(row);
+        binding.putDone(start);
         return row;
     }
 
     @Override
     public void put(K key, @Nullable S value) {
-        put(binding().row(key, value, shape, null));
+        Binding<K, V> binding = binding();
+        long start = binding.meter().put().start();
+        put(binding.row(key, value, shape, null));
+        binding.putDone(start);
     }
 
     private void put(Row<K, V> row) {
@@ -90,45 +102,54 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
     public @Nullable S putIfAbsent(K key, @Nullable S value) {
         Binding<K, V> current = binding();
         current.bytes().requireWritable();
+        long start = current.meter().putIfAbsent().start();
         Row<K, V> row = current.row(key, value, shape, null);
         byte[] present = current.bytes().get(row.keyBytes());
         if (present == null) {
             put(row);
         }
+        current.meter().putIfAbsent().stop(start);
         return current.serdes().read(present, shape);
     }
 
     @Override
     public void putAll(List<KeyValue<K, S>> entries) {
+        Binding<K, V> current = binding();
+        long start = current.meter().putAll().start();
         for (KeyValue<K, S> entry : entries) {
-            put(entry.key, entry.value);
+            put(current.row(entry.key, entry.value, shape, null));
         }
+        current.meter().putAll().stop(start);
     }
 
     @Override
     public @Nullable S delete(K key) {
         Binding<K, V> current = binding();
+        long start = current.meter().delete().start();
         Row<K, V> row = current.keyRow(key);
         byte[] present = current.bytes().get(row.keyBytes());
         put(row);
+        current.meter().delete().stop(start);
         return current.serdes().read(present, shape);
     }
 
     @Override
     public @Nullable S get(K key) {
         Binding<K, V> current = binding();
+        long start = current.meter().get().start();
         byte[] present = current.bytes().get(keyBytes(key));
+        current.meter().get().stop(start);
         return current.serdes().read(present, shape);
     }
 
     @Override
     public KeyValueIterator<K, S> range(@Nullable K from, @Nullable K to) {
-        return iterate(between(from, to), true);
+        return iterate(between(from, to), true, StoreMeter::range);
     }
 
     @Override
     public KeyValueIterator<K, S> reverseRange(@Nullable K from, @Nullable K to) {
-        return iterate(between(from, to), false);
+        return iterate(between(from, to), false, StoreMeter::range);
     }
 
     private KeyRange between(@Nullable K from, @Nullable K to) {
@@ -137,24 +158,32 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
 
     @Override
     public KeyValueIterator<K, S> all() {
-        return iterate(KeyRange.ALL, true);
+        return iterate(KeyRange.ALL, true, StoreMeter::all);
     }
 
     @Override
     public KeyValueIterator<K, S> reverseAll() {
-        return iterate(KeyRange.ALL, false);
+        return iterate(KeyRange.ALL, false, StoreMeter::all);
     }
 
     @Override
     public <PS extends Serializer<P>, P> KeyValueIterator<K, S> prefixScan(P prefix, PS prefixKeySerializer) {
         Objects.requireNonNull(prefix, "prefix cannot be null");
         Objects.requireNonNull(prefixKeySerializer, "prefixKeySerializer cannot be null");
-        return iterate(KeyRange.ofPrefix(binding().serdes().prefix(prefix, prefixKeySerializer)), true);
+        return iterate(
+                KeyRange.ofPrefix(binding().serdes().prefix(prefix, prefixKeySerializer)),
+                true,
+                StoreMeter::prefixScan);
     }
 
-    private KeyValueIterator<K, S> iterate(KeyRange range, boolean forward) {
+    private KeyValueIterator<K, S> iterate(
+            KeyRange range, boolean forward, Function<StoreMeter, SampledTimer> operation) {
         Binding<K, V> current = binding();
-        return new TypedIterator(current.bytes().iterate(range, forward), current.serdes());
+        SampledTimer timer = operation.apply(current.meter());
+        long start = timer.start();
+        StoreIterator entries = current.bytes().iterate(range, forward);
+        timer.stop(start);
+        return new TypedIterator(entries, current.serdes());
     }
 
     @Override

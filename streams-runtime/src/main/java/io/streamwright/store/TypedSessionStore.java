@@ -5,6 +5,7 @@ import io.streamwright.DslStoreFormat;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.metrics.SampledTimer;
 import io.streamwright.state.AggregationWithHeaders;
 import io.streamwright.state.KeepsHeaders;
 import io.streamwright.state.KeyValueIterator;
@@ -61,6 +62,13 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
 
     @Override
     public void put(Windowed<K> sessionKey, @Nullable S aggregate) {
+        Binding<K, V> binding = binding();
+        long start = binding.meter().put().start();
+        set(sessionKey, aggregate);
+        binding.putDone(start);
+    }
+
+    private void set(Windowed<K> sessionKey, @Nullable S aggregate) {
         Window session =
                 Objects.requireNonNull(sessionKey, "session cannot be null").window();
         putRow(binding().row(sessionKey.key(), aggregate, shape, null), session);
@@ -79,7 +87,10 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
 
     @Override
     public void remove(Windowed<K> sessionKey) {
-        put(sessionKey, null);
+        SampledTimer timer = binding().meter().delete();
+        long start = timer.start();
+        set(sessionKey, null);
+        timer.stop(start);
     }
 
     @Override

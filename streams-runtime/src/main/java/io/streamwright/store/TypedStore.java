@@ -1,6 +1,7 @@
 package io.streamwright.store;
 
 import io.streamwright.errors.InvalidStateStoreException;
+import io.streamwright.metrics.StoreMeter;
 import io.streamwright.processor.StateRestoreCallback;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
@@ -184,7 +185,18 @@ public abstract class TypedStore<K, V> implements StateStore {
     }
 
     /** The entries and serdes of an open store. */
-    protected record Binding<K, V>(StoreBytes bytes, StoreSerdes<K, V> serdes, TaskId task) {
+    protected record Binding<K, V>(StoreBytes bytes, StoreSerdes<K, V> serdes, TaskId task, StoreMeter meter) {
+        Binding(StoreBytes bytes, StoreSerdes<K, V> serdes, TaskId task) {
+            this(bytes, serdes, task, bytes.meter());
+        }
+
+        /** Ends a put that began with {@code meter().put().start()}. */
+        public void putDone(long start) {
+            if (meter.put().stop(start)) {
+                meter.reachedBy(bytes.currentTimestamp());
+            }
+        }
+
         Row<K, V> keyRow(K key) {
             return Row.ofKey(serdes, bytes, key);
         }

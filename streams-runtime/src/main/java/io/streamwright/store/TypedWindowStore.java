@@ -70,7 +70,9 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     public void put(K key, @Nullable S value, long windowStartTimestamp) {
         Binding<K, V> binding = binding();
         binding.bytes().requireWritable();
+        long start = binding.meter().put().start();
         putRow(binding.row(key, value, shape, null), windowStartTimestamp);
+        binding.putDone(start);
     }
 
     @Override

@@ -93,9 +93,12 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     public StoredRow<Windowed<K>, V> write(
             Windowed<K> key, @Nullable V value, long timestamp, @Nullable StoredRow<Windowed<K>, V> previous) {
         Row<K, V> earlier = previous instanceof Row.InWindow<K, V> known ? known.row() : null;
-        Row<K, V> row = binding()
-                .row(key.key(), ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), earlier);
+        Binding<K, V> binding = binding();
+        long start = binding.meter().put().start();
+        Row<K, V> row = binding.row(
+                key.key(), ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), earlier);
         putRow(row, key.window());
+        binding.putDone(start);
         return new Row.InWindow<>(row, key.window(), windowKey(row.keyBytes().get(), key.window()));
     }
 
@@ -171,9 +174,12 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
 
     /** Returns the stored value of a window; null if it is absent or expired. */
     final byte @Nullable [] find(Binding<K, V> binding, byte[] windowKey) {
-        return spec.form().timeOf(windowKey) < layout().firstLiveMs(header(binding))
+        long start = binding.meter().get().start();
+        byte[] stored = spec.form().timeOf(windowKey) < layout().firstLiveMs(header(binding))
                 ? null
                 : binding.bytes().get(layout().stored(windowKey));
+        binding.meter().get().stop(start);
+        return stored;
     }
 
     /** Narrows a time range to the part that can contain unexpired windows. */
@@ -216,6 +222,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
      * @param ascending the key ranges in ascending order
      */
     final List<StoreIterator> open(Binding<K, V> binding, Times times, List<KeyRange> ascending, boolean forward) {
+        long start = binding.meter().get().start();
         List<StoreIterator> opened = new ArrayList<>(ascending.size());
         for (int index = 0; index < ascending.size(); index++) {
             KeyRange range = ascending.get(forward ? index : ascending.size() - 1 - index);
@@ -225,6 +232,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
                             ? store.iterateOpen(range, forward)
                             : binding.bytes().iterate(range, forward));
         }
+        binding.meter().get().stop(start);
         return opened;
     }
 

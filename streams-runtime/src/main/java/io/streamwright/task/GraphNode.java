@@ -1,5 +1,9 @@
 package io.streamwright.task;
 
+import io.streamwright.loop.Clock;
+import io.streamwright.metrics.MetricGroup;
+import io.streamwright.metrics.Sampler;
+import io.streamwright.metrics.Samples;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.time.OperatorClocks;
 import java.util.List;
@@ -13,10 +17,14 @@ import org.jspecify.annotations.Nullable;
 abstract class GraphNode {
     private final String name;
     private final OperatorClocks.Node time;
+    private final Clock clock;
     private final ForwardCall forwardCall = new ForwardCall();
+    private final Sampler received = new Sampler();
+    private final Samples ageMs = new Samples();
     private GraphNode[] children = new GraphNode[0];
 
-    GraphNode(String name, OperatorClocks.Node time) {
+    GraphNode(String name, OperatorClocks.Node time, Clock clock) {
+        this.clock = clock;
         this.time = time;
         this.name = name;
     }
@@ -40,6 +48,26 @@ abstract class GraphNode {
 
     final void connect(List<GraphNode> children) {
         this.children = children.toArray(GraphNode[]::new);
+    }
+
+    /** Adds this node's metrics. Only sources and nodes without children measure end-to-end latency (KIP-613). */
+    void publishMetrics(MetricGroup node) {
+        node.totalAndRate("process", "records that reached the node", received::count);
+        if (isSource() || children.length == 0) {
+            node.sampleWith(received);
+            node.avgMinAndMax("record-e2e-latency", "time in ms from a record's timestamp to this node", ageMs);
+        }
+    }
+
+    boolean isSource() {
+        return false;
+    }
+
+    /** Counts a record that has reached this node. */
+    final void receive(Record<?, ?> record) {
+        if (received.next()) {
+            ageMs.record((double) (clock.nowMs() - record.timestamp()));
+        }
     }
 
     /** Makes the node ready for records; called again after each {@link #close}. */

@@ -49,6 +49,7 @@ final class NodeContext
     private final Map<String, GraphNode> earlierNodes;
     private final int position;
 
+    private long forwarded;
     private boolean hasCache;
 
     private @Nullable Thread thread;
@@ -84,6 +85,10 @@ final class NodeContext
 
     boolean hasCache() {
         return hasCache;
+    }
+
+    long forwarded() {
+        return forwarded;
     }
 
     void cancelSchedules() {
@@ -138,6 +143,7 @@ final class NodeContext
 
     @SuppressWarnings("unchecked") // the graph is untyped; types are checked when the topology is built
     private void forwardTo(GraphNode[] children, Record<?, ?> record) {
+        forwarded++;
         Cursor cursor = task.cursor();
         long timestamp = cursor.timestamp();
         Record<?, ?> before = cursor.record();

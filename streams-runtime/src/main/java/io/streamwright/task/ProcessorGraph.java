@@ -2,6 +2,7 @@ package io.streamwright.task;
 
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.LogAndSkipOnInvalidTimestamp;
 import io.streamwright.processor.StreamPartitioner;
@@ -10,6 +11,7 @@ import io.streamwright.processor.TopicNameExtractor;
 import io.streamwright.processor.UsePartitionTimeOnInvalidTimestamp;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.output.Output;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.PartitionKeySerializer;
@@ -19,6 +21,8 @@ import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -90,6 +94,27 @@ final class ProcessorGraph {
 
     SourceStep source(String name) {
         return (SourceStep) child(name);
+    }
+
+    /** Adds the metrics of each node, and of the topics that the sources read through the given queues. */
+    void publishMetrics(MetricGroup taskMetrics, Collection<InputQueue> queues) {
+        Set<String> buffers = new HashSet<>(task.stores().suppressionBuffers());
+        for (GraphNode node : nodes.values()) {
+            MetricGroup group = taskMetrics.child("stream-processor-node-metrics", "processor-node-id", node.name());
+            node.publishMetrics(group);
+            // Later nodes with the same buffer only look up the suppressed table.
+            if (node instanceof ProcessorStep processor && buffers.removeAll(processor.stores())) {
+                group.totalAndRate("suppression-emit", "updates that left the buffer", processor::forwarded);
+            }
+            for (InputQueue queue : queues) {
+                if (node.equals(queue.source())) {
+                    MetricGroup topic = group.child(
+                            TopicTraffic.GROUP, "topic", queue.partition().topic());
+                    topic.total("records-consumed", "records read from the topic", queue::addedRecords);
+                    topic.total("bytes-consumed", "bytes read from the topic", queue::addedPayloadBytes);
+                }
+            }
+        }
     }
 
     /**

@@ -8,6 +8,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.topology.ProcessorNode;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +27,24 @@ final class ProcessorStep extends GraphNode {
 
     ProcessorStep(
             ProcessorNode definition, TaskContext task, RecordFaults faults, Map<String, GraphNode> earlierNodes) {
-        super(definition.name(), task.clocks().node(definition.name()));
+        super(
+                definition.name(),
+                task.clocks().node(definition.name()),
+                task.environment().clock());
         this.definition = definition;
         this.faults = faults;
         this.followsSource =
                 definition.parents().stream().map(earlierNodes::get).anyMatch(SourceStep.class::isInstance);
         this.context = new NodeContext(task, this, faults, definition.stores(), earlierNodes);
+    }
+
+    Set<String> stores() {
+        return definition.stores();
+    }
+
+    /** Returns the number of calls of {@code forward}. Other threads may see a slightly older number. */
+    long forwarded() {
+        return context.forwarded();
     }
 
     @Override
@@ -57,6 +70,7 @@ final class ProcessorStep extends GraphNode {
 
     @Override
     void process(Record<@Nullable Object, @Nullable Object> record) {
+        receive(record);
         Running current = run();
         try {
             current.process(record);

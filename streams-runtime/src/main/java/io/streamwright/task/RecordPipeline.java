@@ -2,8 +2,15 @@ package io.streamwright.task;
 
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
+import io.streamwright.metrics.MetricGroup;
+import io.streamwright.metrics.SampledTimer;
+import io.streamwright.metrics.Sampler;
+import io.streamwright.metrics.Samples;
+import io.streamwright.metrics.TaskWork;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
+import io.streamwright.store.TaskStores;
+import io.streamwright.store.view.Catchup;
 import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.CommittedTime;
@@ -63,9 +70,13 @@ final class RecordPipeline implements TransactionParticipant {
     private final TransactionSize size;
     private final CacheLimit cacheLimit;
     private final List<StoreFeed> restoringFeeds;
+    private final SampledTimer punctuations = new SampledTimer();
+    private final Sampler taken = new Sampler();
+    private final Samples latenessMs = new Samples();
 
     private @Nullable RuntimeException restoreFailure;
     private long records;
+    private long enforcedRecords;
     private long recordsAtSeal;
     private boolean commitsStart;
     private boolean hasInitWrites;
@@ -141,6 +152,42 @@ final class RecordPipeline implements TransactionParticipant {
     /** Returns how many records were processed, aborted ones included. */
     long records() {
         return records;
+    }
+
+    TaskWork work() {
+        TaskStores stores = context.stores();
+        return new TaskWork(
+                records,
+                punctuations.count(),
+                punctuations.estimatedNanos(),
+                stores.restoredRecords(),
+                stores.restoredBatches());
+    }
+
+    /** Adds the metrics of the task's input, nodes and stores. */
+    void publishMetrics(MetricGroup task) {
+        task.sampleWith(punctuations);
+        task.totalAndRate("punctuate", "punctuations", punctuations::count);
+        task.avgAndMax("punctuate-latency", "duration of a punctuation in ns", punctuations.nanos());
+        task.sampleWith(taken);
+        task.avgAndMax("record-lateness", "time in ms by which a record is behind stream time", latenessMs);
+        task.totalAndRate(
+                "enforced-processing", "records processed while another input had none", () -> enforcedRecords);
+        task.value(
+                "active-buffer-count",
+                "The number of records fetched and not yet processed",
+                () -> queues.all().stream().mapToInt(InputQueue::size).sum());
+        graph.publishMetrics(task, queues.all());
+        TaskStores stores = context.stores();
+        task.value("cache-size-bytes-total", "The estimated heap size of uncommitted writes", stores::uncommittedBytes);
+        task.totalAndRate("restore", "changelog records restored", stores::restoredRecords);
+        task.value(
+                "restore-remaining-records-total",
+                "The number of changelog offsets left to restore",
+                () -> stores.view().restoring().values().stream()
+                        .mapToLong(Catchup::missing)
+                        .sum());
+        stores.publishMetrics(task);
     }
 
     /** Returns whether the transaction must commit before it takes another record. */
@@ -227,6 +274,7 @@ final class RecordPipeline implements TransactionParticipant {
      */
     private boolean processBatch(long nowMs, long deadlineMs, int clockStride) {
         boolean prefetches = context.stores().wantsPrefetch();
+        int allQueues = queues.all().size();
         int checkedQueues = -1;
         int untilClock = clockStride;
         for (int count = 0; count < BATCH_RECORDS; count++) {
@@ -245,6 +293,9 @@ final class RecordPipeline implements TransactionParticipant {
             }
             processNext(queue);
             records++;
+            if (nonEmptyQueues < allQueues) {
+                enforcedRecords++;
+            }
             if (context.cachedUpdates() >= cacheLimit.maxUpdates()) {
                 flush(graph::flushCaches);
                 return false;
@@ -271,6 +322,10 @@ final class RecordPipeline implements TransactionParticipant {
         context.cursor()
                 .enterRecord(queue.partition(), next.raw(), next.record().timestamp());
         time.onRecord(next.record().timestamp());
+        if (taken.next()) {
+            latenessMs.record((double)
+                    Math.max(0, context.time().streamTime() - next.record().timestamp()));
+        }
         emissions.renew();
         search.taken();
         size.taken();
@@ -331,7 +386,9 @@ final class RecordPipeline implements TransactionParticipant {
         context.cursor().enterWithoutRecord(time);
         context.cursor().moveTo(node);
         try {
+            long start = punctuations.start();
             punctuator.punctuate(time);
+            punctuations.stop(start);
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             faults.unprocessed(context.faultContext(node), null, e);
         }

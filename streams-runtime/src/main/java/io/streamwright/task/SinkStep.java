@@ -1,6 +1,7 @@
 package io.streamwright.task;
 
 import io.streamwright.log.LogRecord;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
@@ -39,6 +40,7 @@ final class SinkStep extends GraphNode {
     private final @Nullable StreamPartitioner<@Nullable Object, @Nullable Object> partitioner;
     private final Output output;
     private final RecordFaults faults;
+    private final TopicTraffic traffic = new TopicTraffic();
 
     /**
      * Tracks the timestamps that this sink writes to a repartition topic, from which downstream tasks derive their
@@ -61,7 +63,7 @@ final class SinkStep extends GraphNode {
             @Nullable StreamPartitioner<@Nullable Object, @Nullable Object> partitioner,
             Output output,
             RecordFaults faults) {
-        super(name, task.clocks().node(name));
+        super(name, task.clocks().node(name), task.environment().clock());
         this.task = task;
         this.target = target;
         this.keys = keys;
@@ -76,10 +78,17 @@ final class SinkStep extends GraphNode {
     }
 
     @Override
+    void publishMetrics(MetricGroup node) {
+        super.publishMetrics(node);
+        traffic.publishMetrics(node);
+    }
+
+    @Override
     void init() {}
 
     @Override
     void process(Record<@Nullable Object, @Nullable Object> record) {
+        receive(record);
         String topic = topicOf(record);
         if (topic == null) {
             return;
@@ -158,6 +167,7 @@ final class SinkStep extends GraphNode {
             progress.written(record.timestamp());
         }
         Header[] headers = record.headers().toArray();
+        traffic.add(topic, RecordBytes.payload(key, value, headers));
         HeldOutput held = task.heldOutput();
         if (held.isHolding()) {
             held.add(

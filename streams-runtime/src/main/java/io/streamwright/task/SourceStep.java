@@ -46,7 +46,7 @@ final class SourceStep extends GraphNode implements InputSource {
             TimestampExtractor extractor,
             boolean takesRecordTimestamp,
             FutureTimestamps future) {
-        super(name, task.clocks().node(name));
+        super(name, task.clocks().node(name), task.environment().clock());
         this.future = future;
         this.task = task;
         this.faults = faults;
@@ -126,6 +126,11 @@ final class SourceStep extends GraphNode implements InputSource {
     }
 
     @Override
+    boolean isSource() {
+        return true;
+    }
+
+    @Override
     void init() {}
 
     @Override
@@ -135,6 +140,7 @@ final class SourceStep extends GraphNode implements InputSource {
 
     @Override
     public void process(Record<@Nullable Object, @Nullable Object> record) {
+        receive(record);
         Cursor cursor = task.cursor();
         cursor.record(record);
         for (GraphNode child : children()) {

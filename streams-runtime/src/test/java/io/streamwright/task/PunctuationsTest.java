@@ -105,7 +105,7 @@ class PunctuationsTest {
 
     private static final class Nothing extends GraphNode {
         Nothing(String name) {
-            super(name, null);
+            super(name, null, null);
         }
 
         @Override

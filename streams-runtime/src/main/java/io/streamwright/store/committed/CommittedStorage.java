@@ -1,5 +1,6 @@
 package io.streamwright.store.committed;
 
+import io.streamwright.metrics.MetricGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,6 +36,9 @@ public interface CommittedStorage extends AutoCloseable {
 
     /** Empties a store and sets its position to zero, for a restore from the start. */
     void reset(String name);
+
+    /** Adds what this storage can measure about a store to that store's metrics. */
+    default void publishMetrics(String name, MetricGroup state) {}
 
     /** Makes everything written durable and releases the storage. */
     @Override

@@ -31,6 +31,11 @@ public interface CommittedStore {
         return false;
     }
 
+    /** Returns how many reads missed the heap cache and went to disk. */
+    default long cacheMisses() {
+        return 0;
+    }
+
     /** Brings keys that are about to be read into memory. */
     default void prefetch(List<byte[]> keys) {}
 

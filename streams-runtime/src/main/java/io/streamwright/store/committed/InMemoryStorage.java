@@ -1,5 +1,6 @@
 package io.streamwright.store.committed;
 
+import io.streamwright.metrics.MetricGroup;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,11 @@ public final class InMemoryStorage implements CommittedStorage {
     public void reset(String name) {
         entries(name).become(EntryTree.EMPTY);
         positions.put(name, 0L);
+    }
+
+    @Override
+    public void publishMetrics(String name, MetricGroup state) {
+        state.gauge("num-keys", "The number of committed entries", store(name)::approximateEntries);
     }
 
     @Override

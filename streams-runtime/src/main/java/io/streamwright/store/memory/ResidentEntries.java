@@ -78,6 +78,12 @@ final class ResidentEntries {
                 && (completeFrom.length == 0 || (key != null && Arrays.compareUnsigned(completeFrom, key.get()) <= 0));
     }
 
+    /** Returns whether all entries are in memory. Safe without the lock, though the result may be stale. */
+    boolean isComplete() {
+        byte[] from = completeFrom;
+        return from != null && from.length == 0;
+    }
+
     /**
      * Passes the address of each entry in a range to {@code visitor} until it returns false, and returns whether it
      * accepted them all. The range must be entirely in memory.

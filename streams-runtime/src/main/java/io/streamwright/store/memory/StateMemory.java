@@ -46,6 +46,11 @@ public final class StateMemory {
         return usedBytes.get();
     }
 
+    /** Returns the smallest budget that an open store has configured; {@link Long#MAX_VALUE} if none is open. */
+    public long maxBytes() {
+        return maxBytes;
+    }
+
     /** Returns whether less than a fraction of the budget is used. */
     boolean isBelow(double fraction) {
         return usedBytes() < fraction * maxBytes;

@@ -2,6 +2,7 @@ package io.streamwright.store.memory;
 
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.LastSteps;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
@@ -150,6 +151,12 @@ public final class TieredStorage implements CommittedStorage {
             store.clear(disk.position(name));
             store.loadMore();
         });
+    }
+
+    @Override
+    public void publishMetrics(String name, MetricGroup state) {
+        named(name).publishMetrics(state);
+        disk.publishMetrics(name, state);
     }
 
     @Override

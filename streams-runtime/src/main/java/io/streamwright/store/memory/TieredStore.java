@@ -1,10 +1,12 @@
 package io.streamwright.store.memory;
 
 import io.streamwright.KeyValue;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -57,7 +59,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     /** Whether the disk may still hold keys that a commit has dropped as a range. */
     private boolean hasUnwrittenDrop;
 
-    private int misses;
+    private long misses;
     private boolean hasEvicted;
     // Both volatile: the budget compares stores without their locks.
     private volatile long accountedBytes;
@@ -219,6 +221,24 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         } finally {
             lock.exclusive().unlock();
         }
+    }
+
+    void publishMetrics(MetricGroup state) {
+        state.gauge("state-memory-bytes", "The heap size of the cached committed entries", () -> accountedBytes);
+        if (writesBehind()) { // a user-supplied store need not be thread-safe
+            state.gauge("estimate-num-keys", "The estimated number of committed entries", this::estimateKeys);
+        }
+    }
+
+    /** Counts the entries without a lock, which a flush may hold for long. RocksDB lacks the latest commits. */
+    private BigInteger estimateKeys() {
+        long inMemory = Math.max(0, resident.table().values());
+        return BigInteger.valueOf(resident.isComplete() ? inMemory : Math.max(inMemory, disk.approximateEntries()));
+    }
+
+    @Override
+    public long cacheMisses() {
+        return misses;
     }
 
     @Override

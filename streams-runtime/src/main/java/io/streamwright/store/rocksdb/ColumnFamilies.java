@@ -31,11 +31,13 @@ final class ColumnFamilies implements AutoCloseable {
     private final FamilyOptions options;
     private final RocksDB database;
     private final Map<String, ColumnFamilyHandle> handles;
+    private final RocksDbMetrics metrics;
 
     private ColumnFamilies(FamilyOptions options, RocksDB database, Map<String, ColumnFamilyHandle> handles) {
         this.options = options;
         this.database = database;
         this.handles = handles;
+        this.metrics = new RocksDbMetrics(database, options.statistics());
     }
 
     static ColumnFamilies open(
@@ -83,6 +85,10 @@ final class ColumnFamilies implements AutoCloseable {
         return database;
     }
 
+    RocksDbMetrics metrics() {
+        return metrics;
+    }
+
     ColumnFamilyHandle positions() {
         return named(POSITIONS);
     }
@@ -101,6 +107,7 @@ final class ColumnFamilies implements AutoCloseable {
 
     @Override
     public void close() {
+        metrics.close();
         handles.values().forEach(ColumnFamilyHandle::close);
         database.close();
         options.close();

@@ -1,9 +1,12 @@
 package io.streamwright.store.rocksdb;
 
+import io.streamwright.StreamsConfig;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
+import org.rocksdb.Statistics;
 
 /**
  * The options for opening a database and its column families.
@@ -16,6 +19,7 @@ final class FamilyOptions implements AutoCloseable {
     private final ColumnFamilyOptions defaults;
     private final ConfigSetters setters;
     private final Map<String, ColumnFamilyOptions> custom = new HashMap<>();
+    private final @Nullable Statistics statistics;
 
     /**
      * Creates the default options.
@@ -26,6 +30,12 @@ final class FamilyOptions implements AutoCloseable {
         this.setters = new ConfigSetters(configs);
         this.writeBufferBytes = writeBufferBytes;
         this.defaults = RocksDbSettings.columnFamily(writeBufferBytes);
+        // Statistics slow down every read and write, so they are off at level INFO, as in Kafka Streams.
+        Object level = configs.get(StreamsConfig.METRICS_RECORDING_LEVEL_CONFIG);
+        this.statistics = level == null || level.toString().trim().equals("INFO") ? null : new Statistics();
+        if (statistics != null) {
+            database.setStatistics(statistics);
+        }
     }
 
     /** Applies the user's config setter, if any, to a store's column family. */
@@ -39,6 +49,11 @@ final class FamilyOptions implements AutoCloseable {
 
     DBOptions database() {
         return database;
+    }
+
+    @Nullable
+    Statistics statistics() {
+        return statistics;
     }
 
     void closeAfter(Throwable failure) {
@@ -58,6 +73,9 @@ final class FamilyOptions implements AutoCloseable {
             custom.values().forEach(ColumnFamilyOptions::close);
             defaults.close();
             database.close();
+            if (statistics != null) {
+                statistics.close();
+            }
         }
     }
 }

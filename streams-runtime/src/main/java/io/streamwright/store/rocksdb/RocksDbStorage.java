@@ -1,6 +1,7 @@
 package io.streamwright.store.rocksdb;
 
 import io.streamwright.errors.ProcessorStateException;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.Checkpoint;
@@ -96,7 +97,7 @@ final class RocksDbStorage implements CommittedStorage {
 
     private void add(TaskId taskId, StoreLayout layout) {
         String name = layout.name();
-        RocksDbStore store = new RocksDbStore(name, families.database(), families.store(name));
+        RocksDbStore store = new RocksDbStore(name, families.database(), families.store(name), families.metrics());
         stores.put(name, store);
         byte[] position = read(store, bytesOf(name));
         if (position == null) {
@@ -269,6 +270,7 @@ final class RocksDbStorage implements CommittedStorage {
     }
 
     private static void add(WriteBatch batch, RocksDbStore store, Bytes key, byte @Nullable [] value) {
+        store.countWritten(key.get().length + (value == null ? 0 : value.length));
         try {
             if (value == null) {
                 batch.delete(store.family(), key.get());
@@ -320,6 +322,11 @@ final class RocksDbStorage implements CommittedStorage {
             throw store.failed("empty the store", e);
         }
         positions.put(name, 0L);
+    }
+
+    @Override
+    public void publishMetrics(String name, MetricGroup state) {
+        named(name).publishMetrics(state);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.streamwright.store.rocksdb;
 
 import com.google.common.collect.Lists;
 import io.streamwright.errors.ProcessorStateException;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.CommittedStore;
@@ -9,6 +10,7 @@ import io.streamwright.store.committed.KeyRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -22,16 +24,29 @@ import org.rocksdb.RocksDBException;
  * <p>Written by one thread at a time. Query threads read it too.
  */
 final class RocksDbStore implements CommittedStore {
-    private static final String ESTIMATED_KEYS = "rocksdb.estimate-num-keys";
-
     private final String name;
     private final RocksDB database;
     private final ColumnFamilyHandle family;
+    private final RocksDbMetrics metrics;
+    private final LongAdder bytesRead = new LongAdder();
 
-    RocksDbStore(String name, RocksDB database, ColumnFamilyHandle family) {
+    private long bytesWritten;
+
+    RocksDbStore(String name, RocksDB database, ColumnFamilyHandle family, RocksDbMetrics metrics) {
         this.name = name;
         this.database = database;
         this.family = family;
+        this.metrics = metrics;
+    }
+
+    void publishMetrics(MetricGroup state) {
+        state.totalAndRate("bytes-written", "bytes of keys and values written to RocksDB", () -> bytesWritten);
+        state.totalAndRate("bytes-read", "bytes of values looked up in RocksDB", bytesRead::sum);
+        metrics.publish(family, state);
+    }
+
+    void countWritten(int bytes) {
+        bytesWritten += bytes;
     }
 
     ColumnFamilyHandle family() {
@@ -41,7 +56,11 @@ final class RocksDbStore implements CommittedStore {
     @Override
     public byte @Nullable [] get(Bytes key) {
         try {
-            return database.get(family, key.get());
+            byte[] value = database.get(family, key.get());
+            if (value != null) {
+                bytesRead.add(value.length);
+            }
+            return value;
         } catch (RocksDBException e) {
             throw failed("read", e);
         }
@@ -54,11 +73,7 @@ final class RocksDbStore implements CommittedStore {
 
     @Override
     public long approximateEntries() {
-        try {
-            return database.getLongProperty(family, ESTIMATED_KEYS);
-        } catch (RocksDBException e) {
-            throw failed("count", e);
-        }
+        return metrics.property(family, "estimate-num-keys");
     }
 
     boolean isEmpty() {
@@ -82,12 +97,17 @@ final class RocksDbStore implements CommittedStore {
         } catch (RocksDBException e) {
             throw failed("read", e);
         }
+        long bytes = 0;
         for (int index = 0; index < keys.size(); index++) {
             // The Java binding returns null for a failed read too. A single read tells that apart from an absent key.
-            if (values.get(index) == null) {
+            byte[] value = values.get(index);
+            if (value == null) {
                 values.set(index, get(keys.get(index)));
+            } else {
+                bytes += value.length;
             }
         }
+        bytesRead.add(bytes);
         return values;
     }
 

@@ -68,7 +68,14 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         Binding<K, V> binding = binding();
         byte[] keyBytes = keyBytes(binding, key);
         return new VersionRow<>(
-                binding.serdes(), keyBytes, versions(binding).newest(keyBytes), PUT_RETURN_CODE_VALID_TO_UNDEFINED);
+                binding.serdes(), keyBytes, newest(binding, keyBytes), PUT_RETURN_CODE_VALID_TO_UNDEFINED);
+    }
+
+    private @Nullable Version newest(Binding<K, V> binding, byte[] keyBytes) {
+        long start = binding.meter().get().start();
+        Version newest = versions(binding).newest(keyBytes);
+        binding.meter().get().stop(start);
+        return newest;
     }
 
     @Override
@@ -76,8 +83,10 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         Binding<K, V> binding = binding();
         byte[] keyBytes = keyBytes(binding, key);
         checkTime(timestamp);
+        long start = binding.meter().put().start();
         byte[] valueBytes = value == null ? null : binding.serdes().value(value);
         long validTo = versions(binding).put(keyBytes, valueBytes, timestamp);
+        binding.putDone(start);
         if (validTo == PUT_RETURN_CODE_NOT_PUT) {
             reportExpired(binding, timestamp);
         }
@@ -119,21 +128,26 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
             reportExpired(binding, timestamp);
             return null;
         }
+        long start = binding.meter().delete().start();
         Version held = versions.asOf(keyBytes, timestamp);
         versions.put(keyBytes, null, timestamp);
+        binding.meter().delete().stop(start);
         return record(binding, held);
     }
 
     @Override
     public @Nullable VersionedRecord<V> get(K key) {
         Binding<K, V> binding = binding();
-        return record(binding, versions(binding).newest(keyBytes(binding, key)));
+        return record(binding, newest(binding, keyBytes(binding, key)));
     }
 
     @Override
     public @Nullable VersionedRecord<V> get(K key, long asOfTimestamp) {
         Binding<K, V> binding = binding();
-        return record(binding, versions(binding).asOf(keyBytes(binding, key), asOfTimestamp));
+        long start = binding.meter().get().start();
+        Version found = versions(binding).asOf(keyBytes(binding, key), asOfTimestamp);
+        binding.meter().get().stop(start);
+        return record(binding, found);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.streamwright.store.view;
 
 import io.streamwright.KeyValue;
 import io.streamwright.loop.Owner;
+import io.streamwright.metrics.StoreMeter;
 import io.streamwright.store.committed.KeyRange;
 import java.util.Map;
 import java.util.function.Function;
@@ -58,6 +59,11 @@ public record SharedBytes(String name, StoreBytes transactional, Owner owner, Ta
     @Override
     public Map<TopicPartition, Long> consumed() {
         return view.consumed();
+    }
+
+    @Override
+    public StoreMeter meter() {
+        return transactional.meter();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.streamwright.store.view;
 
 import io.streamwright.KeyValue;
+import io.streamwright.metrics.StoreMeter;
 import io.streamwright.store.committed.KeyRange;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -75,6 +76,11 @@ public interface StoreBytes {
     Map<TopicPartition, Long> consumed();
 
     boolean isClosed();
+
+    /** Returns the meter for the operations of the typed store. Called once, when that store opens. */
+    default StoreMeter meter() {
+        return StoreMeter.unpublished();
+    }
 
     /**
      * Returns the milliseconds to subtract from the current record's timestamp when expiring state; see {@link

@@ -1,6 +1,7 @@
 package io.streamwright.store.view;
 
 import io.streamwright.errors.StateStoreMigratedException;
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.KeyRange;
@@ -26,6 +27,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
     private final Map<TopicPartition, Long> consumed;
     private final Consumer<StoreView> onRelease;
     private final Set<ViewIterator> iterators = new LinkedHashSet<>();
+    private final long openedMs = Clock.system().nowMs();
     /** Whether the interactive query that reads this snapshot is still running; {@link #close} clears it. */
     private boolean asking = true;
     /** Whether the snapshot has been closed. */
@@ -95,6 +97,10 @@ final class StoreView implements StoreBytes, AutoCloseable {
 
     String store() {
         return store;
+    }
+
+    long openedMs() {
+        return openedMs;
     }
 
     /** Closes the iterators of a failed query. */

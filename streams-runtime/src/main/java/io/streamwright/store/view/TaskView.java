@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -202,6 +203,24 @@ public final class TaskView {
     /** Returns how many iterators are open. */
     public int openIterators() {
         return views.stream().mapToInt(StoreView::openIterators).sum();
+    }
+
+    /** Returns how many iterators are open on one store. */
+    public int openIterators(String store) {
+        return viewsOf(store).mapToInt(StoreView::openIterators).sum();
+    }
+
+    /** Returns the wall-clock time of the oldest query with an open iterator on a store; {@link Long#MAX_VALUE} if none. */
+    public long oldestIteratorMs(String store) {
+        return viewsOf(store)
+                .filter(view -> view.openIterators() > 0)
+                .mapToLong(StoreView::openedMs)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private Stream<StoreView> viewsOf(String store) {
+        return views.stream().filter(view -> view.store().equals(store));
     }
 
     /**

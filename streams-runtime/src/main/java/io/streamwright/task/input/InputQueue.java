@@ -33,6 +33,8 @@ public final class InputQueue {
     private @Nullable InputRecord head;
     private long partitionTime;
     private long fetchedOffset;
+    private long addedRecords;
+    private long addedPayloadBytes;
 
     public InputQueue(TopicPartition partition, InputSource source) {
         this.partition = partition;
@@ -84,9 +86,14 @@ public final class InputQueue {
         List<LogRecord> all = records.records();
         int count = 0;
         long added = 0;
+        long overhead = 0;
         while (count < all.size() && (count == 0 || added < maxBytes)) {
-            added += RecordBytes.of(all.get(count++));
+            LogRecord record = all.get(count++);
+            added += RecordBytes.of(record);
+            overhead += RecordBytes.overhead(record.headers());
         }
+        addedRecords += count;
+        addedPayloadBytes += added - overhead;
         boolean whole = count == all.size();
         if (count > 0) {
             fetched.add(new Batch(whole ? all : new ArrayList<>(all.subList(0, count)), added));
@@ -96,6 +103,16 @@ public final class InputQueue {
         }
         fetchedOffset = whole ? records.nextOffset() : all.get(count).offset();
         return fetchedOffset;
+    }
+
+    /** Returns how many records were ever queued, including those that were fetched again after an abort. */
+    public long addedRecords() {
+        return addedRecords;
+    }
+
+    /** Returns the size of the keys, values and headers of the {@link #addedRecords}. */
+    public long addedPayloadBytes() {
+        return addedPayloadBytes;
     }
 
     /** Returns the next record without removing it, or null if there is none. Skips records that the source drops. */

@@ -19,9 +19,18 @@ public final class RecordBytes {
     }
 
     public static long of(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
-        long bytes = OVERHEAD_BYTES + length(key) + length(value);
+        return overhead(headers) + payload(key, value, headers);
+    }
+
+    static long overhead(Header[] headers) {
+        return OVERHEAD_BYTES * (1L + headers.length);
+    }
+
+    /** Returns the size of a record's key, value and headers alone. */
+    public static long payload(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
+        long bytes = length(key) + length(value);
         for (Header header : headers) {
-            bytes += OVERHEAD_BYTES + header.key().length() + length(header.value());
+            bytes += header.key().length() + length(header.value());
         }
         return bytes;
     }
