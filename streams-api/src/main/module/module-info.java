@@ -26,6 +26,7 @@ module io.streamwright {
     exports io.streamwright.query;
     exports io.streamwright.state;
     exports io.streamwright.topology to
+            io.streamwright.inspector,
             io.streamwright.runtime;
 
     uses io.streamwright.state.StoreProvider;

@@ -11,6 +11,9 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.ProcessorWrapper;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Diagram;
+import io.streamwright.topology.DotFormat;
+import io.streamwright.topology.MermaidFormat;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.TopicRef;
@@ -603,6 +606,19 @@ public class Topology {
     /** Returns a description of the current topology. */
     public TopologyDescription describe() {
         return graph.describe();
+    }
+
+    /**
+     * Returns this topology as a Mermaid flowchart of its topics, nodes and stores. Each node is labelled with its name
+     * and the source line that created it.
+     */
+    public String toMermaid() {
+        return MermaidFormat.of(Diagram.of(blueprint()));
+    }
+
+    /** Returns the diagram of {@link #toMermaid} in Graphviz's DOT language. */
+    public String toDot() {
+        return DotFormat.of(Diagram.of(blueprint()));
     }
 
     /**

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The location in user code that created a node, for error messages.
+ * The location in user code that created a node, for error messages and diagrams.
  *
  * @param call the API method, such as {@code KStream.groupByKey}
  * @param place the calling frame, such as {@code WordCount.build(WordCount.java:42)}
@@ -23,7 +23,10 @@ public record CallSite(String call, String place) {
     /** Returns the innermost call from user code into the library on the current stack, if any. */
     public static Optional<CallSite> here() {
         return WALKER.walk(frames -> {
-            Iterator<StackFrame> outward = frames.iterator();
+            // The JDK's frames lie in between wherever a lambda is called by a stream or an optional.
+            Iterator<StackFrame> outward = frames.filter(
+                            frame -> !frame.getClassName().startsWith("java."))
+                    .iterator();
             StackFrame call = null;
             while (outward.hasNext()) {
                 StackFrame frame = outward.next();
@@ -66,6 +69,11 @@ public record CallSite(String call, String place) {
     private static String placeOf(StackFrame frame) {
         return frame.getDeclaringClass().getSimpleName() + "." + frame.getMethodName() + "(" + frame.getFileName() + ":"
                 + frame.getLineNumber() + ")";
+    }
+
+    /** Returns the file and line number, such as {@code WordCount.java:42}. */
+    public String line() {
+        return place.substring(place.lastIndexOf('(') + 1).replace(")", "");
     }
 
     @Override

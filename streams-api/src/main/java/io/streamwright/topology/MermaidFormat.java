@@ -1,0 +1,45 @@
+package io.streamwright.topology;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.regex.Pattern;
+
+/** Writes a diagram as a Mermaid flowchart. */
+public final class MermaidFormat {
+    /**
+     * Characters that are written as entity codes. Even within quotes, Mermaid interprets HTML, Markdown, formulas,
+     * icon names and some keywords, so only a few characters in harmless positions stay as they are.
+     */
+    private static final Pattern ESCAPED = Pattern.compile("(?![.-]\\p{Alnum}|:\\d+\\z)[^\\p{L}\\p{N}]");
+
+    private MermaidFormat() {}
+
+    public static String of(Diagram diagram) {
+        StringBuilder text = new StringBuilder("flowchart TB\n");
+        diagram.topics().forEach(topic -> text.append("  " + box(topic) + "\n"));
+        for (Diagram.Group group : diagram.groups()) {
+            text.append("  subgraph g" + group.id() + " [\"" + group.title() + "\"]\n");
+            group.boxes().forEach(box -> text.append("    " + box(box) + "\n"));
+            text.append("  end\n");
+        }
+        for (Diagram.Arrow arrow : diagram.arrows()) {
+            String line = arrow.to().kind() == Diagram.Kind.STORE ? " -.- " : " --> ";
+            text.append("  " + arrow.from().id() + line + arrow.to().id() + "\n");
+        }
+        return text.toString();
+    }
+
+    private static String box(Diagram.Box box) {
+        String label = box.label().stream().map(MermaidFormat::escape).collect(joining("<br>", "\"", "\""));
+        return box.id()
+                + switch (box.kind()) {
+                    case SOURCE, PROCESSOR, SINK -> "(" + label + ")";
+                    case STORE -> "[(" + label + ")]";
+                    case TOPIC, INTERNAL_TOPIC, TOPIC_PATTERN, CHOSEN_TOPICS -> "[/" + label + "/]";
+                };
+    }
+
+    private static String escape(String text) {
+        return ESCAPED.matcher(text).replaceAll(found -> "#" + found.group().codePointAt(0) + ";");
+    }
+}
