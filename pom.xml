@@ -22,6 +22,7 @@
         <module>streams-api</module>
         <module>streams-runtime</module>
         <module>streams-runtime/cli</module>
+        <module>streams-runtime/inspector</module>
         <module>examples</module>
     </modules>
 

@@ -1,0 +1,73 @@
+package io.streamwright.inspector;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.LogClient;
+import io.streamwright.runtime.Inspector;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.TopologyNode;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+
+/**
+ * The topics and stores that can be read. These are the application's own: its credentials may open other topics, but
+ * the inspector does not.
+ */
+record DataCatalog(SortedMap<String, Formats> topics, List<String> stores) {
+    private static final List<String> TOPIC_SETTINGS =
+            List.of(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, StreamsConfig.LATE_RECORDS_TOPIC_CONFIG);
+
+    static DataCatalog of(Inspector.Instance instance) {
+        Blueprint topology = instance.topology().blueprint();
+        String applicationId = instance.config().applicationId();
+        List<TopologyNode> nodes = Stream.concat(topology.subTopologies().stream(), topology.globals().stream())
+                .flatMap(part -> part.nodes().stream())
+                .toList();
+        SortedMap<String, Formats> topics = new TreeMap<>();
+        for (TopologyNode node : nodes) {
+            if (node instanceof SourceNode source) {
+                var formats =
+                        new Formats(ByteFormat.of(source.keyDeserializer()), ByteFormat.of(source.valueDeserializer()));
+                source.topics().forEach(topic -> topics.put(topic.resolve(applicationId), formats));
+                source.pattern().stream()
+                        .flatMap(pattern -> matching(pattern, instance))
+                        .forEach(topic -> topics.put(topic, formats));
+            } else if (node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {
+                topics.putIfAbsent(
+                        fixed.topic().resolve(applicationId),
+                        new Formats(ByteFormat.of(sink.keySerializer()), ByteFormat.of(sink.valueSerializer())));
+            }
+        }
+        Stream.concat(
+                        topology.stores().values().stream()
+                                .flatMap(store -> store.changelog().stream())
+                                .map(changelog -> changelog.resolve(applicationId)),
+                        TOPIC_SETTINGS.stream()
+                                .map(instance.config()::getString)
+                                .filter(Objects::nonNull))
+                .forEach(topic -> topics.putIfAbsent(topic, new Formats(ByteFormat.TEXT, ByteFormat.TEXT)));
+        return new DataCatalog(
+                topics, topology.stores().keySet().stream().sorted().toList());
+    }
+
+    private static Stream<String> matching(Pattern pattern, Inspector.Instance instance) {
+        try {
+            return instance.log().map(LogClient::topics).stream()
+                    .flatMap(topics -> topics.names().stream())
+                    .filter(pattern.asMatchPredicate())
+                    .toList()
+                    .stream();
+        } catch (KafkaException failure) {
+            throw new HttpError(503, "cannot list the topics that match " + pattern + ": " + failure.getMessage());
+        }
+    }
+
+    /** How a topic's records are displayed unless the request says otherwise. */
+    record Formats(ByteFormat key, ByteFormat value) {}
+}

@@ -1,0 +1,114 @@
+import {element, link, matches, muted, setText, svgElement} from './dom.js';
+import * as format from './format.js';
+import {countsOf, topicsOf} from './topology.js';
+
+const TOPIC_KINDS = {TOPIC: 'topic', INTERNAL_TOPIC: 'internal topic', TOPIC_PATTERN: 'pattern', CHOSEN_TOPICS: 'topics'};
+
+/** Draws a topology at the positions that the server has computed, and keeps its counters current. */
+export class Graph {
+  canvas;
+  /** The element of each operator and topic. */
+  #boxes = new Map();
+  #taskLinks = new Map();
+  #onSelect;
+
+  /** `onSelect` is called with the operator or topic that was clicked. */
+  constructor(topology, onSelect) {
+    this.#onSelect = onSelect;
+    this.canvas = place(
+      element('div', {class: 'graph-canvas'},
+        edges(topology.edges),
+        topology.subTopologies.map(part => this.#subTopology(part)),
+        topology.topics.map(topic => this.#topic(topic))),
+      topology.bounds);
+  }
+
+  update(tasks) {
+    this.#taskLinks.forEach((taskLink, part) => {
+      const count = tasks.filter(task => task.id.startsWith(`${part.number}_`)).length;
+      setText(taskLink, part.global ? '' : format.counted(count, 'task'));
+      part.operators.forEach(operator => showCounts(this.#boxes.get(operator), countsOf(operator)));
+    });
+  }
+
+  /** Marks one operator or topic as selected, or none, and returns its element. */
+  select(selected) {
+    this.#boxes.forEach((box, item) => box.classList.toggle('selected', item === selected));
+    return this.#boxes.get(selected);
+  }
+
+  /** Dims everything that does not match, and returns the operators and topics that do. */
+  search(query) {
+    const found = [...this.#boxes.keys()]
+      .filter(item => query && matches(query, item.name, item.call, item.line, item.stores));
+    this.#boxes.forEach((box, item) => box.classList.toggle('match', found.includes(item)));
+    this.canvas.classList.toggle('searching', query !== '');
+    return found;
+  }
+
+  #subTopology(part) {
+    const taskLink = link('tasks', {filter: `${part.number}_`}, {});
+    this.#taskLinks.set(part, taskLink);
+    const title = `${part.global ? 'Global sub-topology' : 'Sub-topology'} ${part.number}`;
+    return place(
+      element('div', {class: 'sub-topology'},
+        element('header', {}, title, taskLink),
+        edges(part.edges),
+        part.operators.map(operator => this.#operator(operator))),
+      part.bounds);
+  }
+
+  #operator(operator) {
+    const method = operator.call?.split('.').at(-1);
+    const verb = operator.kind === 'SOURCE' ? 'reads' : 'writes';
+    // A generated name ends in a sequence number, and says less than the DSL method.
+    const briefName = /-\d{10}/.test(operator.name) ? method : operator.name;
+    return this.#box(operator, 'operator',
+      element('span', {class: 'name'}, operator.name),
+      element('span', {class: 'line muted'}, [operator.line, method].filter(Boolean).join(' · ')),
+      topicsOf(operator).map(topic => element('span', {}, muted(`${verb} `), topic.name)),
+      operator.stores.map(store => element('span', {class: 'store'}, muted('store '), store)),
+      element('span', {class: 'counts'},
+        element('span', {class: 'rate'}), element('span', {class: 'total muted'}), element('span', {class: 'drops'})),
+      element('span', {class: 'brief'}, briefName),
+      element('span', {class: 'brief rate'}));
+  }
+
+  #topic(topic) {
+    return this.#box(topic, topic.kind === 'INTERNAL_TOPIC' ? 'topic internal' : 'topic',
+      muted(TOPIC_KINDS[topic.kind]),
+      element('span', {class: 'name'}, topic.name),
+      element('span', {class: 'brief'}, topic.name));
+  }
+
+  #box(item, style, ...content) {
+    const box = element('button', {class: `box ${style}`, title: item.name}, ...content);
+    box.addEventListener('click', () => this.#onSelect(item));
+    this.#boxes.set(item, box);
+    return place(box, item.bounds);
+  }
+}
+
+function showCounts(box, {records, rate, dropped}) {
+  box.querySelectorAll('.rate').forEach(label => setText(label, format.rate(rate)));
+  setText(box.querySelector('.total'), records == null ? '' : `${format.whole(records)} in`);
+  setText(box.querySelector('.drops'), dropped > 0 ? `${format.compact(dropped)} dropped` : '');
+  box.classList.toggle('flowing', rate > 0);
+  box.classList.toggle('dropping', dropped > 0);
+}
+
+function place(node, {x, y, width, height}) {
+  Object.assign(node.style, {left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${height}px`});
+  return node;
+}
+
+function edges(routes) {
+  return svgElement('svg', {'aria-hidden': 'true'}, routes.flatMap(({points}) => {
+    const [before, end] = points.slice(-2);
+    const degrees = Math.atan2(end.y - before.y, end.x - before.x) * 180 / Math.PI;
+    return [
+      svgElement('polyline', {class: 'edge', points: points.map(({x, y}) => `${x},${y}`).join(' ')}),
+      svgElement('path', {class: 'arrowhead', d: 'M0 0l-8-4.5v9z', transform: `translate(${end.x} ${end.y}) rotate(${degrees})`}),
+    ];
+  }));
+}

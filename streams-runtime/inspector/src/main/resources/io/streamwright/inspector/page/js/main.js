@@ -1,0 +1,77 @@
+// Switches between the views, and refreshes the visible one.
+//
+// A view is a module that exports `refresh(status)`, which is called at every poll, and optionally
+// `open(parameters)`, which is called when it is navigated to.
+
+import {get} from './api.js';
+import {byId, patch, pill, setText} from './dom.js';
+import {clock} from './format.js';
+import * as data from './views/data.js';
+import * as errors from './views/errors.js';
+import * as operators from './views/operators.js';
+import * as overview from './views/overview.js';
+import * as settings from './views/settings.js';
+import * as tasks from './views/tasks.js';
+
+const POLL_INTERVAL_MS = 2000;
+const VIEWS = new Map(Object.entries({overview, tasks, operators, errors, data, settings}));
+const STATE_TONES = {RUNNING: 'good', ERROR: 'bad', PENDING_ERROR: 'bad'};
+
+let view;
+let lastStatus;
+let nextPoll;
+let polls = Promise.resolve();
+
+function navigate() {
+  const [wanted, query] = location.hash.slice(1).split('?');
+  const name = VIEWS.has(wanted) ? wanted : 'overview';
+  VIEWS.forEach((_, other) => {
+    byId(`${other}-view`).hidden = other !== name;
+    document.querySelector(`nav a[href="#${other}"]`).setAttribute('aria-current', other === name);
+  });
+  view = VIEWS.get(name);
+  view.open?.(new URLSearchParams(query));
+  pollNow();
+}
+
+/** Polls run one after the other, and not at all while the tab is hidden. */
+function pollNow() {
+  polls = polls.then(async () => {
+    clearTimeout(nextPoll);
+    if (!document.hidden) {
+      await poll();
+      nextPoll = setTimeout(pollNow, POLL_INTERVAL_MS);
+    }
+  });
+}
+
+async function poll() {
+  try {
+    lastStatus = await get('status');
+    showHeader(lastStatus);
+    await view.refresh(lastStatus);
+    showBanner(lastStatus.readiness.ok ? '' : lastStatus.readiness.reason, false);
+  } catch (error) {
+    const since = lastStatus ? ` since ${clock(lastStatus.timeMs)}` : '';
+    showBanner(`No update${since}: ${error.message}. Retrying…`, true);
+  }
+}
+
+function showHeader({applicationId, state, liveness, readiness, tasks, errors}) {
+  document.title = `${applicationId} · Streamwright`;
+  setText(byId('application'), applicationId);
+  setText(byId('task-count'), String(tasks.length));
+  setText(byId('error-count'), errors.length > 0 ? String(errors.length) : '');
+  const check = (name, {ok, reason}) => Object.assign(pill(ok ? 'good' : 'bad', ok ? name : `not ${name}`), {title: reason});
+  patch(byId('health'), [pill(STATE_TONES[state] ?? 'warn', state), check('live', liveness), check('ready', readiness)]);
+}
+
+function showBanner(text, isStale) {
+  setText(byId('banner'), text);
+  byId('banner').hidden = text === '';
+  document.body.classList.toggle('stale', isStale);
+}
+
+window.addEventListener('hashchange', navigate);
+document.addEventListener('visibilitychange', pollNow);
+navigate();

@@ -1,0 +1,36 @@
+// The label and tone of each cause for which a task can wait, the most serious first.
+
+import {words} from './format.js';
+
+const KINDS = new Map([
+  ['STOPPED', ['Stopped', 'bad']],
+  ['BROKER', ['Broker', 'bad']],
+  ['DISK', ['Disk space', 'bad']],
+  ['BACKOFF', ['Retry', 'bad']],
+  ['OPEN_TRANSACTION', ['Open transaction', 'warn']],
+  ['PROCESSOR', ['Slow processor', 'warn']],
+  ['TRANSACTION', ['Own transaction', 'warn']],
+  ['THREAD', ['Busy thread', 'warn']],
+  ['RESTORE', ['Restore', 'warn']],
+  ['GLOBAL_RESTORE', ['Global restore', 'warn']],
+  ['REBALANCE', ['Rebalance', 'warn']],
+  ['PAUSED', ['Paused', 'warn']],
+  ['UPSTREAM', ['Upstream task', 'info']],
+  ['THROTTLED', ['Throttled', 'info']],
+  ['EMPTY_PARTITION', ['Empty partition', 'info']],
+  ['STREAM_TIME', ['Stream time', 'info']],
+  ['NOTHING', ['Processing', 'good']],
+  ['INPUT', ['New input', 'neutral']],
+]);
+
+export function describeWait(kind) {
+  const [label, tone] = KINDS.get(kind) ?? [words(kind), 'warn'];
+  return {kind, label, tone, rank: [...KINDS.keys()].indexOf(kind)};
+}
+
+/** Groups tasks by what they wait for, the most serious cause first. */
+export function groupByWait(tasks) {
+  return [...new Set(tasks.map(task => task.waitingFor.kind))]
+    .map(kind => ({...describeWait(kind), tasks: tasks.filter(task => task.waitingFor.kind === kind)}))
+    .sort((one, other) => one.rank - other.rank);
+}
