@@ -1,5 +1,7 @@
 package io.streamwright.topology;
 
+import java.util.function.LongUnaryOperator;
+
 /**
  * The stream time of an operator that closes windows or buffers records. It is committed and rolled back with the
  * task's transaction.
@@ -31,6 +33,14 @@ public interface OperatorClock {
      * OperatorNotes#clock}.
      */
     boolean mayEmit();
+
+    /**
+     * Announces that the operator holds results back, so that the task's status can say what it waits for.
+     *
+     * @param dueMs maps the highest timestamp observed to the stream time at which a held result is due, or to {@link
+     *     #NONE}; called about once per commit
+     */
+    default void holdsResultsUntil(LongUnaryOperator dueMs) {}
 
     /**
      * Returns the number that the operator saved under {@code key} with {@link #setNote}, possibly before a restart, or

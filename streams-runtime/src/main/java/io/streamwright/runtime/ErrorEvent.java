@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param decision the name of the handler's response, such as {@code ABORT_AND_REWIND} or {@code RESUME}; {@code FAIL}
  *     also if the error bypassed the handler or the handler failed
  * @param attempt how often the step has failed since the task's last commit, from 1
- * @param count how many like errors in a row the event stands for; its other fields describe the latest
+ * @param count how many like errors the event stands for, each within a minute of the one before; the other fields
+ *     describe the latest
  */
 public record ErrorEvent(
         long id,
@@ -53,13 +54,13 @@ public record ErrorEvent(
     public enum Outcome {
         /** The step is being repeated. */
         RETRYING,
-        /** The task has since committed or has nothing left to redo, or the poll has succeeded. */
+        /** The task has since committed, or the failed opening or poll has succeeded. */
         RECOVERED,
         /** The record was dropped. */
         SKIPPED,
         /** The record was dropped, and a dead letter joined the transaction. */
         DEAD_LETTERED,
-        /** The task failed, and the uncaught exception handler decides what follows. */
+        /** The task or thread failed, and the uncaught exception handler decides what follows. */
         TASK_FAILED,
         /** The task was closed before it had recovered. */
         TASK_CLOSED,

@@ -23,6 +23,9 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Confined to the global thread, except where noted.
  */
 final class GlobalLoop implements AutoCloseable {
+
+    /** The published state once the stores are restored. */
+    static final String FOLLOWING = "FOLLOWING";
     /**
      * The input partitions of the global stores that the {@link ChangelogFollower} does not consume yet, by store name.
      * They are added on the global thread, because only it may read the stores' offsets.
@@ -104,7 +107,7 @@ final class GlobalLoop implements AutoCloseable {
      */
     boolean step(long nowMs) {
         boolean worked = retries.attempt(this::follow, nowMs, settings.pollMs());
-        String phase = ready ? "FOLLOWING" : "RESTORING";
+        String phase = ready ? FOLLOWING : "RESTORING";
         services.board().publish(TaskEnvironment.GLOBAL, task.status(retries.isStopped() ? "FAILED" : phase));
         return worked;
     }

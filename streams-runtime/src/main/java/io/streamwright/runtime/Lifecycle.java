@@ -94,6 +94,7 @@ final class Lifecycle implements Supervisor {
         try {
             run(assembly.get());
         } catch (Throwable e) { // such as a native library that does not fit this machine
+            board.errors().uncaught(e, StreamThreadExceptionResponse.SHUTDOWN_CLIENT);
             beginShutdown(e);
             completeShutdown();
             throw e;
@@ -174,10 +175,11 @@ final class Lifecycle implements Supervisor {
     @Override
     public boolean shouldRetry(RuntimeException cause) {
         StreamThreadExceptionResponse response = callHandler(cause);
+        board.errors().uncaught(cause, response);
         if (response == StreamThreadExceptionResponse.REPLACE_THREAD) {
             return true;
         }
-        shutDown(cause);
+        fail(cause);
         if (response == StreamThreadExceptionResponse.SHUTDOWN_APPLICATION) {
             groupShutdownReason = String.valueOf(cause.getMessage());
             forwardGroupShutdown();
@@ -219,6 +221,11 @@ final class Lifecycle implements Supervisor {
 
     @Override
     public void shutDown(RuntimeException cause) {
+        board.errors().uncaught(cause, StreamThreadExceptionResponse.SHUTDOWN_CLIENT);
+        fail(cause);
+    }
+
+    private void fail(RuntimeException cause) {
         LOG.error("application {} shuts down: {}", applicationId, cause.getMessage(), cause);
         beginShutdown(cause);
     }
@@ -279,6 +286,7 @@ final class Lifecycle implements Supervisor {
             LOG.error("application {} could not be closed cleanly", applicationId, e);
             recordFailure(e);
         }
+        board.errors().stopped();
         move(state() == State.PENDING_ERROR ? State.ERROR : State.NOT_RUNNING, "all workers have ended");
     }
 

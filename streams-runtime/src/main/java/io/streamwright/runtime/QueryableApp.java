@@ -7,6 +7,7 @@ import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetadata;
 import io.streamwright.ThreadMetadata;
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.StandbyUpdateListener;
 import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.processor.StreamPartitioner;
@@ -36,9 +37,10 @@ public abstract class QueryableApp {
     private final LocalTasks tasks = new LocalTasks();
     private final StoreQueries queries;
     private final MetadataQueries metadata;
-    private final RestoreReports reports = new RestoreReports();
+    private final RestoreReports reports;
 
-    QueryableApp(Blueprint topology, StreamsConfig config) {
+    QueryableApp(Blueprint topology, StreamsConfig config, Clock clock) {
+        this.reports = new RestoreReports(clock);
         Status status = new Status(config.applicationId());
         HostInfo configured = HostInfo.buildFromEndpoint(config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG));
         HostInfo host = configured == null ? HostInfo.unavailable() : configured;

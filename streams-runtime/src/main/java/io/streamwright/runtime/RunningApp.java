@@ -5,6 +5,7 @@ import io.streamwright.ThreadMetadata;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.Subscription;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.BlockingCalls;
@@ -77,7 +78,15 @@ final class RunningApp {
 
         var definitions = new TaskDefinitions(services, log.topics());
         var member = new LocalMember(
-                services, config, log, layout, definitions, () -> run("record the deployment", deployment::record));
+                services,
+                config,
+                log,
+                layout,
+                definitions,
+                () -> retried("record the deployment", () -> {
+                    deployment.record();
+                    return true;
+                }));
         this.participant = member.createParticipant();
         // Before joining, because topics created later would trigger another rebalance.
         run(
@@ -127,15 +136,40 @@ final class RunningApp {
                     services.supervisor()::fatal);
             cleanup.add(watcher::close);
         }
+        var summary = new PeriodicSummary(services, config.getLong(StreamsConfig.LOG_SUMMARY_INTERVAL_MS_CONFIG));
+        cleanup.add(new StatusLoop(threadName("status"), services, log.forBookkeeping(), summary)::close);
+        logStart(config, layout.current());
+    }
+
+    private void logStart(StreamsConfig config, TaskLayout layout) {
+        RuntimeSettings settings = services.settings();
         LOG.info(
-                "application {} starts tasks={} log={} state.dir={}",
-                applicationId,
+                "application {} starts tasks={} log={} state.dir={} threads={} stores={} internal.topics={}"
+                        + " commit.interval.ms={} transaction.timeout.ms={} state.memory.max.bytes={} heap.max.bytes={}",
+                settings.applicationId(),
                 layout.tasks().size(),
-                config.bootstrapServers(),
-                settings.stateDirectory());
+                settings.logAddress(),
+                settings.stateDirectory(),
+                settings.workers().count(),
+                services.topology().stores().size(),
+                layout.internalTopics().size(),
+                settings.task().commitIntervalMs(),
+                settings.task().transactionTimeoutMs(),
+                settings.task().stateMemoryMaxBytes(),
+                Runtime.getRuntime().maxMemory());
+        LOG.info("application {} has the settings {}", settings.applicationId(), config.displayedSettings());
     }
 
     private <T> T call(String action, Supplier<T> call) {
+        services.board().startupStep(Optional.of(action));
+        try {
+            return retried(action, call);
+        } finally {
+            services.board().startupStep(Optional.empty());
+        }
+    }
+
+    private <T> T retried(String action, Supplier<T> call) {
         return RetryPolicy.call(
                 services.settings().workers().errors(),
                 services.clock(),

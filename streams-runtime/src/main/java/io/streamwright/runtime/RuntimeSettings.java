@@ -8,6 +8,7 @@ import io.streamwright.metrics.AppMetrics;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.time.TimeSettings;
+import io.streamwright.transaction.ErrorListener;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RuntimeSettings(
         String applicationId,
+        String logAddress,
         Map<String, Object> configs,
         Path stateDirectory,
         WorkerSettings workers,
@@ -37,14 +39,15 @@ record RuntimeSettings(
 
     private static final long HELD_OUTPUT_MAX_BYTES = 16L << 20;
 
-    private static ErrorRules errorRules(StreamsConfig config) {
+    private static ErrorRules errorRules(StreamsConfig config, ErrorListener listener) {
         return new ErrorRules(
                 config.errorClassifier(),
                 config.transactionErrorHandler(),
                 config.getLong(StreamsConfig.TASK_TIMEOUT_MS_CONFIG),
                 config.getInt(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG),
                 config.getLong(StreamsConfig.RETRY_BACKOFF_MS_CONFIG),
-                Jitter.twentyPercent());
+                Jitter.twentyPercent(),
+                listener);
     }
 
     private static boolean hasOffsetReset(StreamsConfig config) {
@@ -54,19 +57,28 @@ record RuntimeSettings(
 
     RuntimeSettings with(TransactionErrorHandler handler) {
         return new RuntimeSettings(
-                applicationId, configs, stateDirectory, workers.with(handler), offsetReset, keySerde, valueSerde, task);
+                applicationId,
+                logAddress,
+                configs,
+                stateDirectory,
+                workers.with(handler),
+                offsetReset,
+                keySerde,
+                valueSerde,
+                task);
     }
 
     AppMetrics metrics(StreamsConfig config) {
         return new AppMetrics(workers.namePrefix(), config.metricConfig(), config.metricsReporters());
     }
 
-    static RuntimeSettings of(StreamsConfig config) {
+    static RuntimeSettings of(StreamsConfig config, ErrorTimeline errors) {
         String applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         String clientId = config.getString(StreamsConfig.CLIENT_ID_CONFIG);
         int workers = config.getInt(StreamsConfig.NUM_STREAM_THREADS_CONFIG);
         return new RuntimeSettings(
                 applicationId,
+                config.bootstrapServers(),
                 config.originals(),
                 config.stateDirectory().resolve(applicationId),
                 new WorkerSettings(
@@ -74,7 +86,7 @@ record RuntimeSettings(
                         workers,
                         config.getLong(StreamsConfig.POLL_MS_CONFIG),
                         config.getLong(StreamsConfig.REPARTITION_PURGE_INTERVAL_MS_CONFIG),
-                        errorRules(config)),
+                        errorRules(config, errors)),
                 hasOffsetReset(config) ? config.defaultOffsetReset() : null,
                 config::defaultKeySerde,
                 config::defaultValueSerde,
@@ -91,7 +103,8 @@ record RuntimeSettings(
                                 config.deserializationExceptionHandler(),
                                 config.processingExceptionHandler(),
                                 config.productionExceptionHandler(),
-                                config.errorClassifier()),
+                                config.errorClassifier(),
+                                errors),
                         TimeSettings.of(config)));
     }
 }

@@ -1,16 +1,21 @@
 package io.streamwright.runtime;
 
+import io.streamwright.assign.TaskSpec;
+import io.streamwright.loop.Clock;
 import io.streamwright.metrics.TaskCounters;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskStatus;
+import io.streamwright.task.TaskWatch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The latest reported status of each local task.
+ * What an instance's threads publish about their progress: the status of each local task, the log's offsets and errors.
  *
  * <p>Thread-safe. The lock is taken once per batch of work, never per record.
  */
@@ -18,6 +23,9 @@ final class StatusBoard {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Map<TaskId, TaskStatus> statuses = new HashMap<>();
+    private final Map<TaskId, OpenTask> open = new ConcurrentHashMap<>();
+    private final LogProbe probe;
+    private final ErrorTimeline errors;
     /**
      * The summed counters, such as records and commits, of tasks that were revoked or moved to another thread. Keeps
      * the instance's totals from dropping.
@@ -25,6 +33,44 @@ final class StatusBoard {
     private TaskCounters former = TaskCounters.NONE;
 
     private long version;
+
+    // Volatile: set by the starting thread.
+    private volatile Optional<String> startupStep = Optional.empty();
+
+    StatusBoard(Clock clock) {
+        this.probe = new LogProbe(clock);
+        this.errors = new ErrorTimeline(clock);
+    }
+
+    LogProbe probe() {
+        return probe;
+    }
+
+    /** Returns the latest known ends of the partitions that local tasks read. */
+    LogOffsets offsets() {
+        return probe.offsets();
+    }
+
+    ErrorTimeline errors() {
+        return errors;
+    }
+
+    /** Notes the call to the log that the start of the application waits for; empty between calls. */
+    void startupStep(Optional<String> step) {
+        startupStep = step;
+    }
+
+    Optional<String> startupStep() {
+        return startupStep;
+    }
+
+    void opened(OpenTask task) {
+        open.put(task.spec().id(), task);
+    }
+
+    Map<TaskId, OpenTask> openTasks() {
+        return Map.copyOf(open);
+    }
 
     void publish(TaskId task, TaskStatus status) {
         lock.lock();
@@ -40,6 +86,7 @@ final class StatusBoard {
 
     /** Removes the status of a task that left its worker, keeping its counters in the totals. */
     void moved(TaskId task) {
+        open.remove(task);
         lock.lock();
         try {
             TaskStatus last = statuses.remove(task);
@@ -102,4 +149,7 @@ final class StatusBoard {
      *     thread
      */
     record Snapshot(long version, Map<TaskId, TaskStatus> statuses, TaskCounters former) {}
+
+    /** An active task and the name of the thread that has opened it. */
+    record OpenTask(TaskSpec spec, String thread, TaskWatch watch) {}
 }

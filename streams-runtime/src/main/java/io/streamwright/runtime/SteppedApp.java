@@ -71,7 +71,7 @@ public final class SteppedApp {
             UnaryOperator<Blueprint> adapt) {
         this.blueprint = adapt.apply(topology.blueprint(config));
         this.config = topology.settings(config);
-        this.settings = deterministic(RuntimeSettings.of(this.config), stateDirectory);
+        this.settings = deterministic(RuntimeSettings.of(this.config, new ErrorTimeline(clock)), stateDirectory);
         this.log = log;
         this.clock = clock;
         TopologyCheck.check(blueprint, settings);
@@ -84,6 +84,7 @@ public final class SteppedApp {
         ErrorRules errors = given.workers().errors();
         return new RuntimeSettings(
                 given.applicationId(),
+                given.logAddress(),
                 given.configs(),
                 stateDirectory,
                 new WorkerSettings(
@@ -128,9 +129,9 @@ public final class SteppedApp {
                     clock,
                     new FailureCollector(),
                     metrics,
-                    new StatusBoard(),
+                    new StatusBoard(clock),
                     new LocalTasks(),
-                    new RestoreReports());
+                    new RestoreReports(clock));
             var definitions = new TaskDefinitions(services, log.topics());
             var engine = new Engine(services, definitions, log, topics, () -> layout, membership, null, cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));

@@ -19,6 +19,7 @@ import io.streamwright.topology.Blueprint;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -57,7 +58,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     private final RuntimeSettings settings;
     private final Lifecycle lifecycle;
     private final AppMetrics metrics;
-    private final StatusBoard board = new StatusBoard();
+    private final StatusBoard board;
     private final Cleanup cleanup = new Cleanup();
     private final InspectorSlot inspector = new InspectorSlot();
     private final Clock clock;
@@ -135,14 +136,15 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     private StreamsApp(Topology topology, StreamsConfig config, LogProvider logProvider, Clock clock) {
-        super(topology.blueprint(config), config);
+        super(topology.blueprint(config), config, clock);
+        this.board = new StatusBoard(clock);
         this.clock = clock;
         this.topology = topology;
         this.blueprint = topology.blueprint(config);
         this.config = topology.settings(config);
         this.logProvider = logProvider;
         config.checkApplicationId();
-        this.settings = RuntimeSettings.of(this.config);
+        this.settings = RuntimeSettings.of(this.config, board.errors());
         this.lifecycle = new Lifecycle(settings.applicationId(), board, cleanup);
         TopologyCheck.check(blueprint, settings);
         TopologyCheck.checkNames(topology, this.config);
@@ -187,8 +189,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         cleanup.add(log::close);
         TransactionErrorHandler handler = transactionHandler;
         RuntimeSettings effective = handler == null ? settings : settings.with(handler);
-        var services = new AppServices(blueprint, effective, clock, lifecycle, metrics, board, localTasks(), reports());
-        return new RunningApp(services, config, log, cleanup, () -> remainsInGroup);
+        return new RunningApp(services(effective), config, log, cleanup, () -> remainsInGroup);
+    }
+
+    private AppServices services(RuntimeSettings effective) {
+        return new AppServices(blueprint, effective, clock, lifecycle, metrics, board, localTasks(), reports());
     }
 
     @Override
@@ -317,19 +322,25 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     /**
      * Returns this instance's health, its recent errors, and for each task its progress and what it waits for. Works in
      * every state, and waits neither for the log nor for a task.
+     *
+     * <p>Lag, open transactions and outages come from a look-up in the background. It runs every second while this
+     * method is called at least once a minute, and otherwise every ten seconds.
      */
     public InstanceStatus status() {
         State state = state();
-        var health = new InstanceStatus.Health(state == State.RUNNING, "the state is " + state);
-        var alive = new InstanceStatus.Health(state != State.ERROR && state != State.PENDING_ERROR, health.reason());
+        var reports = new TaskReports(services(settings));
+        List<TaskReport> tasks = reports.all();
+        Observation seen = reports.observation();
         return new InstanceStatus(
                 settings.applicationId(),
-                clock.nowMs(),
+                seen.wallClockMs(),
                 state.name(),
-                alive,
-                health,
-                java.util.List.of(),
-                java.util.List.of());
+                HealthChecks.liveness(state.name(), state == State.PENDING_ERROR || state == State.ERROR),
+                state.isRunningOrRebalancing()
+                        ? HealthChecks.readiness(state == State.REBALANCING, board.startupStep(), seen, tasks)
+                        : new InstanceStatus.Health(false, "The state is " + state + "."),
+                tasks,
+                seen.errors());
     }
 
     /** Returns the address on which the inspector listens; empty unless {@code inspect.listen} is set and it is open. */

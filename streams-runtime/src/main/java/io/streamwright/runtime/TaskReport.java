@@ -66,7 +66,7 @@ public record TaskReport(
      * A successful commit.
      *
      * @param timeMs when it completed
-     * @param latency the time from sending it to handling the response
+     * @param latency the time from its start to the handling of the response
      */
     public record Commit(long timeMs, Duration latency) {}
 

@@ -272,6 +272,7 @@ final class Worker {
         tasks.put(id, scheduled);
         round = List.copyOf(tasks.values());
         services.localTasks().opened(task.view());
+        services.board().opened(new StatusBoard.OpenTask(spec, name, task.watch()));
         spec.inputs().keySet().forEach(partition -> byInput.put(partition, scheduled));
     }
 
@@ -394,6 +395,9 @@ final class Worker {
         engine.offsetHistory().note(task::committedOffsets, task.isClosed());
         TaskStatus status = task.status();
         services.board().publish(task.id(), status);
+        if (task.isClosed()) {
+            services.board().errors().closed(task.id());
+        }
         scheduled.meter().report(status.counters());
         scheduled.meter().reportDrops(task.drops());
         scheduled.meter().report(status.waiting(), task.openIterators());

@@ -22,6 +22,7 @@ import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.fault.FaultCounts;
 import io.streamwright.task.fault.RecordFault;
+import io.streamwright.task.time.TimeStatus;
 import io.streamwright.topology.CallSite;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
@@ -321,7 +322,9 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
                 Map.copyOf(consumed),
                 Optional.empty(),
                 settled,
-                Long.MAX_VALUE);
+                Long.MAX_VALUE,
+                TimeStatus.NONE,
+                TaskActivity.NONE);
     }
 
     /** Closes the stores. All threads that read them must have ended. */

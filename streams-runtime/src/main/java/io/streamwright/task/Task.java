@@ -12,6 +12,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.store.view.TaskView;
+import io.streamwright.task.TaskActivity.Stage;
 import io.streamwright.task.TaskPhase.Event;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
@@ -22,9 +23,11 @@ import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.TransactionOutput;
+import io.streamwright.task.time.TimeStatus;
 import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.TaskTransaction;
+import io.streamwright.transaction.TransactionCounters;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionFailedException;
 import io.streamwright.transaction.TransactionResources;
@@ -69,6 +72,7 @@ public final class Task {
     private static final long MAX_BACKOFF_WHILE_CLOSING_MS = 5_000;
 
     private static final long MAX_COMMIT_DELAY_MS = 1_000;
+    private static final long TIME_STATUS_INTERVAL_MS = 100;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final TaskId id;
@@ -79,12 +83,21 @@ public final class Task {
     private final RecordPipeline pipeline;
     private final TaskTransaction transaction;
     private final Owner owner;
+    private final TaskWatch watch;
+    private final RecordPace pace = new RecordPace();
 
     private TaskPhase phase = TaskPhase.RUNNING;
     private boolean started;
     private boolean closeRequested;
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
+
+    /** The event time as last published, which takes too long to work out after every turn. */
+    private TimeStatus time = TimeStatus.NONE;
+
+    private TransactionCounters countersAtTime = TransactionCounters.NONE;
+    private long timeDueMs = Long.MIN_VALUE;
+    private long lastStepMs;
 
     /**
      * An error that occurred while the previous transaction was committing, to be handled when that commit ends. Set in
@@ -138,6 +151,7 @@ public final class Task {
                         cursor,
                         new StoreContext(environment, cursor),
                         settings.stateMemoryMaxBytes())));
+        this.watch = new TaskWatch(context.cursor(), definition.subTopology()::label);
         try {
             Output output = new TransactionOutput(this::append, partitionCount);
             this.faults = new RecordFaults(
@@ -185,6 +199,8 @@ public final class Task {
     /** Does a bounded amount of work, and returns whether there was any. */
     public boolean step(long nowMs) {
         owner.check();
+        lastStepMs = nowMs;
+        watch.turnStarted(nowMs);
         try {
             return switch (phase) {
                 case RUNNING -> run(nowMs);
@@ -196,6 +212,8 @@ public final class Task {
         } catch (Throwable e) {
             failed(e, nowMs);
             return true;
+        } finally {
+            watch.turnEnded();
         }
     }
 
@@ -206,10 +224,13 @@ public final class Task {
 
     private void guarded(Runnable action, long nowMs) {
         owner.check();
+        watch.turnStarted(nowMs);
         try {
             action.run();
         } catch (Throwable e) {
             failed(e, nowMs);
+        } finally {
+            watch.turnEnded();
         }
     }
 
@@ -241,11 +262,14 @@ public final class Task {
             return false;
         }
         transaction.open(nowMs);
+        long recordsBefore = pipeline.records();
         pipeline.process(nowMs, nowMs + Math.min(TURN_MS, commitIntervalMs));
         if (commitIntervalMs == 0) {
             context.requestCommit();
         }
-        endIfRequired(context.environment().monotonicMs());
+        long endMs = context.environment().monotonicMs();
+        pace.turnEnded(nowMs, endMs, pipeline.records() - recordsBefore);
+        endIfRequired(endMs);
         return true;
     }
 
@@ -570,7 +594,7 @@ public final class Task {
         InputQueues queues = inputs.queues();
         boolean processing = isRunning() && (transaction.isReady() || transaction.isCommitting());
         return new TaskStatus(
-                phase == TaskPhase.RUNNING ? transaction.stateName() : phase.name(),
+                phase == TaskPhase.RUNNING ? transaction.state().name() : phase.name(),
                 pipeline.records(),
                 context.dropped(),
                 faults.counts(),
@@ -582,7 +606,47 @@ public final class Task {
                         && queues.nonEmptyCount() == 0
                         && !pipeline.hasInitWrites()
                         && pipeline.time().isSettled(),
-                pipeline.time().sampleVersion());
+                pipeline.time().sampleVersion(),
+                processing ? time() : time,
+                new TaskActivity(
+                        stage(),
+                        started,
+                        transaction.calledAtMs(),
+                        Math.max(resumeAtMs, transaction.notBeforeMs()),
+                        queues.size(),
+                        queues.awaited(),
+                        pace.lastRecordMs(),
+                        pace.slowRecordMs()));
+    }
+
+    private TimeStatus time() {
+        if (lastStepMs >= timeDueMs || !transaction.counters().equals(countersAtTime)) {
+            time = pipeline.time().status();
+            countersAtTime = transaction.counters();
+            timeDueMs = lastStepMs + TIME_STATUS_INTERVAL_MS;
+        }
+        return time;
+    }
+
+    private Stage stage() {
+        return switch (phase) {
+            case FAILED, CLOSING_AFTER_FAILURE -> Stage.FAILED;
+            case CLOSED -> Stage.CLOSED;
+            case CLOSING -> Stage.CLOSING;
+            case RUNNING, AWAITING_COMMIT, WRITING_DEAD_LETTERS ->
+                switch (transaction.state()) {
+                    case REINITIALIZING, OPENING -> Stage.OPENING;
+                    case RESTORING, REWINDING -> Stage.RESTORING;
+                    case COMMITTING, ABORTING -> Stage.ENDING;
+                    case IDLE, OPEN, BEGINNING, COMMIT_BACKOFF, ABORT_BACKOFF -> Stage.READY;
+                    case CLOSED -> Stage.CLOSED;
+                };
+        };
+    }
+
+    /** Returns the object through which other threads see the task during a turn. */
+    public TaskWatch watch() {
+        return watch;
     }
 
     /** Returns the committed offset of each input partition. */

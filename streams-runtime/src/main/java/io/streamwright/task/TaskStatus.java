@@ -3,6 +3,7 @@ package io.streamwright.task;
 import io.streamwright.WaitingWindows;
 import io.streamwright.metrics.TaskCounters;
 import io.streamwright.task.fault.FaultCounts;
+import io.streamwright.task.time.TimeStatus;
 import io.streamwright.transaction.TransactionCounters;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param settled whether all work is committed and no input is queued
  * @param sampleVersion the sequence number of the last reading of upstream tasks' event-time progress that the task has
  *     seen; {@link Long#MAX_VALUE} if it needs none
+ * @param time refreshed after each commit, and otherwise about ten times a second
  */
 public record TaskStatus(
         String state,
@@ -29,9 +31,16 @@ public record TaskStatus(
         Map<TopicPartition, Long> consumed,
         Optional<WaitingWindows> waiting,
         boolean settled,
-        long sampleVersion) {
+        long sampleVersion,
+        TimeStatus time,
+        TaskActivity activity) {
     public TaskStatus {
         consumed = Map.copyOf(consumed);
+    }
+
+    /** Returns {@link #consumed} once the task has started; before that its positions are unknown, and none is returned. */
+    public Map<TopicPartition, Long> positions() {
+        return activity.started() ? consumed : Map.of();
     }
 
     /** Returns the task's totals. Dropped records include those skipped by exception handlers. */

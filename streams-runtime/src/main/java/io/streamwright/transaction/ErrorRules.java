@@ -19,12 +19,24 @@ public record ErrorRules(
         long taskTimeoutMs,
         long requestTimeoutMs,
         long retryBackoffMs,
-        Jitter jitter) {
+        Jitter jitter,
+        ErrorListener listener) {
     private static final long MAX_BACKOFF_MS = 1_000;
     private static final int MAX_DOUBLINGS = 10;
 
+    /** Creates rules without a listener. */
+    public ErrorRules(
+            ErrorClassifier classifier,
+            TransactionErrorHandler handler,
+            long taskTimeoutMs,
+            long requestTimeoutMs,
+            long retryBackoffMs,
+            Jitter jitter) {
+        this(classifier, handler, taskTimeoutMs, requestTimeoutMs, retryBackoffMs, jitter, ErrorListener.NONE);
+    }
+
     public ErrorRules with(TransactionErrorHandler other) {
-        return new ErrorRules(classifier, other, taskTimeoutMs, requestTimeoutMs, retryBackoffMs, jitter);
+        return new ErrorRules(classifier, other, taskTimeoutMs, requestTimeoutMs, retryBackoffMs, jitter, listener);
     }
 
     /** Returns the exponential backoff, with jitter, after this many consecutive failures. */

@@ -9,6 +9,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.StoreInvariantException;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,20 @@ final class RecoveryPolicy {
      * @param nowMs monotonic time
      */
     Recovery decide(Throwable error, LogCall call, Map<TopicPartition, Long> offsets, long nowMs) {
+        Recovery decided = choose(error, call, offsets, nowMs);
+        rules.listener()
+                .transactionFailed(
+                        task,
+                        call.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                        call == LogCall.OPEN || call == LogCall.RESTORE,
+                        error,
+                        decided.category(),
+                        failuresInARow.getOrDefault(decided.category(), 1),
+                        decided.action());
+        return decided;
+    }
+
+    private Recovery choose(Throwable error, LogCall call, Map<TopicPartition, Long> offsets, long nowMs) {
         anyFailuresInARow++;
         ErrorCategory category;
         try {
@@ -184,6 +199,7 @@ final class RecoveryPolicy {
 
     /** Resets the failure counts and the task timeout after a commit. */
     void progressed() {
+        rules.listener().committed(task);
         failuresInARow.clear();
         anyFailuresInARow = 0;
         retryingSinceMs = NEVER;

@@ -1,5 +1,6 @@
 package io.streamwright.transaction;
 
+import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
@@ -48,7 +49,9 @@ public final class RetryPolicy {
         var policy = new RetryPolicy(rules, 0, clock.monotonicMs());
         while (true) {
             try {
-                return call.get();
+                T result = call.get();
+                policy.succeeded();
+                return result;
             } catch (KafkaException error) {
                 OptionalLong backoffMs = policy.backoffMs(error, clock.monotonicMs());
                 if (backoffMs.isEmpty() || !isWanted.getAsBoolean()) {
@@ -66,16 +69,19 @@ public final class RetryPolicy {
         if (sinceMs == NEVER) {
             sinceMs = nowMs;
         }
-        boolean retries = switch (rules.classifier().classify(error, TransactionApi.TRANSACTION)) {
+        ErrorCategory category = rules.classifier().classify(error, TransactionApi.TRANSACTION);
+        boolean retries = switch (category) {
             case PRODUCER_RETRIABLE, PRODUCER_REFRESH_RETRIABLE -> nowMs - sinceMs < rules.taskTimeoutMs();
             case ABORTABLE, APPLICATION_RECOVERABLE -> failures <= maxUnknownErrors;
             case INVALID_CONFIGURATION -> false;
         };
+        rules.listener().readFailed(error, category, failures, retries);
         return retries ? OptionalLong.of(rules.backoffMs(failures)) : OptionalLong.empty();
     }
 
     /** Resets the failure count and the retry timeout after a successful call. */
     public void succeeded() {
+        rules.listener().readSucceeded();
         sinceMs = NEVER;
         failures = 0;
     }

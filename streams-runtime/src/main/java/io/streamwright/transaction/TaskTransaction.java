@@ -140,8 +140,13 @@ public final class TaskTransaction {
         return workSinceMs;
     }
 
-    public String stateName() {
-        return state.name();
+    public TransactionState state() {
+        return state;
+    }
+
+    /** Returns when the last commit or abort was sent. */
+    public long calledAtMs() {
+        return calledAtMs;
     }
 
     /** Returns the input offsets of the last commit. */
@@ -326,7 +331,7 @@ public final class TaskTransaction {
         Map<TopicPartition, OffsetAndMetadata> offsets = undecided;
         undecided = null;
         if (offsets == null || !result.nextOffsets().isEmpty() || !offsets.equals(committed)) {
-            counters = counters.committed();
+            counters = counters.committed(new TransactionCounters.Commit(nowMs, nowMs - calledAtMs));
         }
         if (offsets != null) {
             try {
@@ -597,6 +602,9 @@ public final class TaskTransaction {
         failedOpenings = 0;
         closeRestore();
         rewind(nowMs);
+        if (state == IDLE) {
+            resources.errors().listener().opened(resources.task());
+        }
     }
 
     private void closeRestore() {

@@ -1,7 +1,7 @@
 package io.streamwright.transaction;
 
 /** The states of a {@link TaskTransaction}. {@link #canMoveTo} defines the legal transitions. */
-enum TransactionState {
+public enum TransactionState {
     /**
      * The task waits to initialize its transactional producer, at startup or after the producer failed. Ends when the
      * backoff has passed.

@@ -29,6 +29,7 @@ final class KafkaVocabularyTest {
 
     /** Named in public signatures, though the package around them is internal. */
     private static final Set<String> PUBLIC_TYPES = Set.of(
+            "org.apache.kafka.common.config.types.Password",
             "org.apache.kafka.common.header.internals.RecordHeader",
             "org.apache.kafka.common.header.internals.RecordHeaders", // the only Headers there are
             "org.apache.kafka.common.record.TimestampType",

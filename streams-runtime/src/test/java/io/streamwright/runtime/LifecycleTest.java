@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import io.streamwright.loop.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ final class LifecycleTest {
     /** The membership's thread is no worker, and may call the handler before the application is assembled. */
     @Test
     void threadInsideTheHandler_isOneThatMustNotAwaitTheShutdown() {
-        var lifecycle = new Lifecycle("app", new StatusBoard(), new Cleanup());
+        var lifecycle = new Lifecycle("app", new StatusBoard(Clock.system()), new Cleanup());
         List<Boolean> ownThread = new ArrayList<>();
         lifecycle.handler(failure -> {
             ownThread.add(lifecycle.isOwnThread());

@@ -141,6 +141,11 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
                     .isEqualTo(1);
         });
         assertMetadataKnowsCopies(first);
+        assertThat(first.status().tasks())
+                .filteredOn(task -> task.role() == TaskReport.Role.STANDBY)
+                .allMatch(task -> task.lag().isPresent())
+                .extracting(TaskReport::id)
+                .containsExactlyInAnyOrderElementsOf(copiesOf(first));
         assertStandbysServeQueries(first);
         restored.set(0);
 

@@ -55,6 +55,9 @@ final class StateDiskTest extends RestoreFixture {
                 return isWaitingForSpace();
             });
 
+            StandstillFixture.awaitWait(
+                    app, StandstillFixture.FIRST, Wait.Kind.DISK, "Waits for free space on the disk of .*0_0\\.");
+
             if (spaceIsFreed) {
                 for (Path file : nextFiles) {
                     Files.deleteIfExists(file);

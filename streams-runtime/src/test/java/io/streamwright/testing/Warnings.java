@@ -6,6 +6,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Field;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LocationAwareLogger;
@@ -15,20 +17,29 @@ public final class Warnings {
     private Warnings() {}
 
     public static List<String> of(Class<?> source, Runnable action) {
+        return capture(source, "WARN", LocationAwareLogger.WARN_INT, captured -> action.run());
+    }
+
+    /** Captures the lines at level info. The action is given the text so far, so that it can wait for a line. */
+    public static List<String> infoOf(Class<?> source, Consumer<Supplier<String>> action) {
+        return capture(source, "INFO", LocationAwareLogger.INFO_INT, action);
+    }
+
+    private static List<String> capture(Class<?> source, String name, int wanted, Consumer<Supplier<String>> action) {
         Logger logger = LoggerFactory.getLogger(source);
         var captured = new ByteArrayOutputStream();
         PrintStream original = System.err;
-        int level = swapLevel(logger, LocationAwareLogger.WARN_INT);
+        int level = swapLevel(logger, wanted);
         System.setErr(new PrintStream(captured, true, UTF_8));
         try {
-            action.run();
+            action.accept(() -> captured.toString(UTF_8));
         } finally {
             System.setErr(original);
             swapLevel(logger, level);
         }
         return captured.toString(UTF_8)
                 .lines()
-                .filter(line -> line.contains("WARN " + source.getName()))
+                .filter(line -> line.contains(name + " " + source.getName()))
                 .toList();
     }
 

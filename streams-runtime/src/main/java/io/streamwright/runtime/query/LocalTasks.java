@@ -3,13 +3,16 @@ package io.streamwright.runtime.query;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
+import io.streamwright.store.view.Catchup;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.GlobalTask;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** The registry of this instance's tasks and global stores, for interactive queries. Thread-safe. */
@@ -52,7 +55,7 @@ public final class LocalTasks {
     }
 
     /** Returns the local active tasks in id order; empty before the first assignment. */
-    Optional<List<TaskSpec>> active() {
+    public Optional<List<TaskSpec>> active() {
         MemberAssignment current = assignment;
         return current == null
                 ? Optional.empty()
@@ -72,6 +75,36 @@ public final class LocalTasks {
                                 .filter(task -> current.standby().contains(task.id()))
                                 .filter(task -> view(task.id()).isPresent())
                                 .toList());
+    }
+
+    /** Returns the standby tasks of the current assignment that have been opened. */
+    public List<TaskId> assignedStandbys() {
+        return assignment().stream()
+                .flatMap(current -> current.standby().stream())
+                .filter(views::containsKey)
+                .toList();
+    }
+
+    /** Returns a standby task's position in each changelog whose end is known. Takes no lock. */
+    public Map<TopicPartition, Catchup> standbyOffsets(TaskId task) {
+        TaskView view = views.get(task);
+        Map<TopicPartition, Catchup> offsets = new HashMap<>();
+        if (view != null) {
+            Map<String, Catchup> byStore = view.restoring();
+            view.stores()
+                    .forEach((name, store) -> store.changelog()
+                            .filter(any -> byStore.containsKey(name))
+                            .ifPresent(changelog -> offsets.put(changelog, byStore.get(name))));
+        }
+        return offsets;
+    }
+
+    /** Returns an input partition of any task of the application. */
+    public Optional<TopicPartition> anyInput() {
+        return Optional.ofNullable(allTasks).stream()
+                .flatMap(List::stream)
+                .flatMap(task -> task.inputs().keySet().stream())
+                .findFirst();
     }
 
     /** Returns whether the task is assigned here only as a standby. */

@@ -1,5 +1,7 @@
 package io.streamwright.store.rocksdb;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.streamwright.loop.Pause;
 import java.nio.file.Path;
 import java.util.Set;
@@ -23,6 +25,9 @@ public final class DiskSpaceWait implements AutoCloseable {
     private static final int RETRIES_PER_WARNING = 150;
     private static final Set<DiskSpaceWait> ENABLED = ConcurrentHashMap.newKeySet();
 
+    /** The task directories of the writes that are waiting. */
+    private static final Multiset<Path> WAITING = ConcurrentHashMultiset.create();
+
     private final Path stateDirectory;
     private final BooleanSupplier isRunning;
 
@@ -45,28 +50,44 @@ public final class DiskSpaceWait implements AutoCloseable {
 
     /** Retries a write that fails on a full disk, as long as the application that called {@link #enable} is running. */
     static void retry(Path taskDirectory, Write write) throws RocksDBException {
-        for (long retries = 0; ; retries++) {
-            try {
-                write.run();
-                if (retries > 0) {
-                    LOG.info("the disk of {} has space again", taskDirectory);
+        boolean waits = false;
+        try {
+            for (long retries = 0; ; retries++) {
+                try {
+                    write.run();
+                    if (retries > 0) {
+                        LOG.info("the disk of {} has space again", taskDirectory);
+                    }
+                    return;
+                } catch (RocksDBException failure) {
+                    if (failure.getStatus() == null
+                            || failure.getStatus().getSubCode() != Status.SubCode.NoSpace
+                            || !mayWait(taskDirectory)) {
+                        throw failure;
+                    }
+                    if (retries % RETRIES_PER_WARNING == 0) {
+                        LOG.warn(
+                                "the disk of {} is full; processing resumes when space is freed: {}",
+                                taskDirectory,
+                                failure.getMessage());
+                    }
+                    if (retries == 0) {
+                        WAITING.add(taskDirectory);
+                        waits = true;
+                    }
+                    Pause.forMs(RETRY_MS);
                 }
-                return;
-            } catch (RocksDBException failure) {
-                if (failure.getStatus() == null
-                        || failure.getStatus().getSubCode() != Status.SubCode.NoSpace
-                        || !mayWait(taskDirectory)) {
-                    throw failure;
-                }
-                if (retries % RETRIES_PER_WARNING == 0) {
-                    LOG.warn(
-                            "the disk of {} is full; processing resumes when space is freed: {}",
-                            taskDirectory,
-                            failure.getMessage());
-                }
-                Pause.forMs(RETRY_MS);
+            }
+        } finally {
+            if (waits) {
+                WAITING.remove(taskDirectory);
             }
         }
+    }
+
+    /** Returns whether a write to a store in or below this directory is waiting for space. */
+    public static boolean isWaiting(Path taskDirectory) {
+        return WAITING.elementSet().stream().anyMatch(waiting -> waiting.startsWith(taskDirectory));
     }
 
     private static boolean mayWait(Path taskDirectory) {

@@ -29,7 +29,8 @@ final class DiscardedDeadLetters {
                 new Deserialization(handlers.deserialization()),
                 new Processing(handlers.processing()),
                 handlers.production(),
-                handlers.classifier());
+                handlers.classifier(),
+                handlers.listener());
     }
 
     /**

@@ -11,6 +11,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.fault.FaultListener.Fate;
 import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.output.NoOutput;
@@ -241,6 +242,7 @@ public final class RecordFaults {
                 throw fail(FaultKind.PRODUCTION, at, reason, escalated(refusal), response.deadLetterQueueRecords());
             case RETRY -> {
                 if (refusal instanceof RetriableException && attempt <= MAX_RETRIES) {
+                    announce(FaultKind.PRODUCTION, at, refusal, attempt, Fate.RETRIED);
                     yield true;
                 }
                 throw fail(
@@ -324,6 +326,7 @@ public final class RecordFaults {
             FaultKind kind, FaultContext at, Exception error, List<ProducerRecord<byte[], byte[]>> deadLetters) {
         deadLetters.forEach(deadLetter -> write(kind, at, error, deadLetter));
         counts = counts.plusDropped(kind);
+        announce(kind, at, error, 1, deadLetters.isEmpty() ? Fate.SKIPPED : Fate.DEAD_LETTERED);
         if (counts.dropped(kind) % DROPS_PER_LINE == 1) {
             LOG.warn(
                     "task {} skips a record as decided by {}, dropped={} (logged once in {}): {}: {}",
@@ -425,9 +428,14 @@ public final class RecordFaults {
             List<ProducerRecord<byte[], byte[]>> deadLetters) {
         counts = counts.plusFailed(kind);
         failuresInARow++;
+        announce(kind, at, error, failuresInARow, Fate.FAILS_TASK);
         RecordFault fault = new RecordFault(reason, at.describe(), error, withAttempt(deadLetters));
         fatal = fault;
         return fault;
+    }
+
+    private void announce(FaultKind kind, FaultContext at, Exception error, int attempt, Fate fate) {
+        handlers.listener().recordFailed(at.taskId(), kind, at.describe(), error, attempt, fate);
     }
 
     private List<ProducerRecord<byte[], byte[]>> withAttempt(List<ProducerRecord<byte[], byte[]>> deadLetters) {

@@ -14,7 +14,17 @@ public record RecordHandlers(
         DeserializationExceptionHandler deserialization,
         ProcessingExceptionHandler processing,
         ProductionExceptionHandler production,
-        ErrorClassifier classifier) {
+        ErrorClassifier classifier,
+        FaultListener listener) {
+
+    /** Creates handlers without a listener. */
+    public RecordHandlers(
+            DeserializationExceptionHandler deserialization,
+            ProcessingExceptionHandler processing,
+            ProductionExceptionHandler production,
+            ErrorClassifier classifier) {
+        this(deserialization, processing, production, classifier, FaultListener.NONE);
+    }
 
     /**
      * Returns handlers that make the same decisions but discard dead letters. These would otherwise be duplicated by

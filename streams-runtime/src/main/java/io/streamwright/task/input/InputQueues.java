@@ -26,6 +26,7 @@ public final class InputQueues {
     private final InputQueue[] queues;
     private final long maxIdleMs;
     private long waitingSinceMs = NOT_WAITING;
+    private boolean holdsBack;
 
     /**
      * Groups the queues of a task, one per partition.
@@ -49,6 +50,15 @@ public final class InputQueues {
             count += queue.size() > 0 ? 1 : 0;
         }
         return count;
+    }
+
+    /** Returns the number of queued records. */
+    public int size() {
+        int size = 0;
+        for (InputQueue queue : queues) {
+            size += queue.size();
+        }
+        return size;
     }
 
     /** Returns the estimated heap size of the queued records. */
@@ -114,6 +124,21 @@ public final class InputQueues {
      * @param lag returns the number of unfetched offsets of a partition; empty if unknown
      */
     public boolean mayProcess(long nowMs, Function<TopicPartition, OptionalLong> lag) {
+        holdsBack = !isReady(nowMs, lag);
+        return !holdsBack;
+    }
+
+    /** Returns the empty partitions for which the last call of {@link #mayProcess} held queued records back. */
+    public List<TopicPartition> awaited() {
+        return holdsBack && nonEmptyCount() > 0
+                ? all().stream()
+                        .filter(queue -> queue.size() == 0)
+                        .map(InputQueue::partition)
+                        .toList()
+                : List.of();
+    }
+
+    private boolean isReady(long nowMs, Function<TopicPartition, OptionalLong> lag) {
         int nonEmpty = nonEmptyCount();
         if (nonEmpty == 0) {
             return false;

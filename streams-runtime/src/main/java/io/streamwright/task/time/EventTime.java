@@ -5,18 +5,23 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TaskTime;
+import io.streamwright.task.time.UpstreamSample.WriterState;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -40,6 +45,9 @@ public final class EventTime {
      * time. A shorter watermark idle time overrides it.
      */
     private static final long EMPTY_COMMIT_INTERVAL_MS = 250;
+
+    /** How long an upstream task must have been behind its input to be named as the reason for waiting. */
+    private static final long LAGGING_AFTER_MS = 1_000;
 
     private final TaskId task;
     private final SubTopology subTopology;
@@ -303,6 +311,28 @@ public final class EventTime {
      */
     public long sampleVersion() {
         return inputs.hasWatermarks() ? sample.version() : Long.MAX_VALUE;
+    }
+
+    /** Returns the current times and what holds them back. */
+    public TimeStatus status() {
+        long watermarkMs = inputs.watermarkMs(IntStream.range(0, queues.size()).toArray());
+        return new TimeStatus(
+                taskTime.streamTime(),
+                watermarkMs == Long.MAX_VALUE ? SavedTimes.NONE : watermarkMs,
+                clocks.firstPending(subTopology::label),
+                slowestWriter(
+                        queues.stream().map(queue -> queue.partition().topic()).filter(layout::hasWatermark),
+                        writer -> writer.caughtUpAtMs() < sample.timeMs() - LAGGING_AFTER_MS),
+                sample.throttled().contains(task)
+                        ? slowestWriter(outputs.keySet().stream(), writer -> true)
+                        : Optional.empty());
+    }
+
+    private Optional<TimeStatus.Writer> slowestWriter(Stream<String> topics, Predicate<WriterState> eligible) {
+        return topics.flatMap(topic -> sample.writers().getOrDefault(topic, List.of()).stream()
+                        .filter(eligible)
+                        .map(writer -> writer.of(topic)))
+                .min(Comparator.comparingLong(TimeStatus.Writer::timeMs));
     }
 
     private long highestPartitionTime() {

@@ -11,11 +11,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +84,22 @@ public final class OperatorClocks {
      */
     public boolean isPaused() {
         return paused;
+    }
+
+    /** Returns the operator whose announced result is due first, with the name that {@code labels} gives its node. */
+    Optional<TimeStatus.Pending> firstPending(UnaryOperator<String> labels) {
+        SharedClock first = null;
+        long firstDueMs = Long.MAX_VALUE;
+        for (SharedClock clock : clocks.values()) {
+            long dueMs = clock.observedMs < 0 ? OperatorClock.NONE : clock.dueMs.applyAsLong(clock.observedMs);
+            if (dueMs > clock.timeMs && dueMs < firstDueMs) {
+                first = clock;
+                firstDueMs = dueMs;
+            }
+        }
+        return first == null
+                ? Optional.empty()
+                : Optional.of(new TimeStatus.Pending(labels.apply(first.lastUser.name), first.timeMs, firstDueMs));
     }
 
     static boolean isPaused(SavedTimes saved) {
@@ -242,6 +260,7 @@ public final class OperatorClocks {
 
         private Node lastUser;
         private Runnable listener;
+        private LongUnaryOperator dueMs = any -> NONE;
         private long observedMs;
         private long timeMs;
 
@@ -284,6 +303,11 @@ public final class OperatorClocks {
                 resuming |= !inPass;
             }
             return !paused;
+        }
+
+        @Override
+        public void holdsResultsUntil(LongUnaryOperator due) {
+            dueMs = due;
         }
 
         @Override

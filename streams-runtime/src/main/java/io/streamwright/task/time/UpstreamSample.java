@@ -48,6 +48,8 @@ record UpstreamSample(
      *     time
      * @param inputTimeMs the highest timestamp read
      * @param hasRecentInput whether it has read input after {@code idleAtMs}
+     * @param laggingInput its input partition with the most uncommitted offsets
+     * @param lag the number of those offsets
      */
     record WriterState(
             TaskId task,
@@ -57,5 +59,12 @@ record UpstreamSample(
             long caughtUpAtMs,
             long idleAtMs,
             long inputTimeMs,
-            boolean hasRecentInput) {}
+            boolean hasRecentInput,
+            TopicPartition laggingInput,
+            long lag) {
+
+        TimeStatus.Writer of(String topic) {
+            return new TimeStatus.Writer(task, topic, limitMs, laggingInput, lag);
+        }
+    }
 }

@@ -4,11 +4,14 @@ import com.google.common.math.LongMath;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.UpstreamSample.WriterState;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +91,11 @@ final class WriterTracker {
         long idleAtMs = caughtUpAtMs >= LongMath.saturatedAdd(quietSinceMs, idleMs)
                 ? caughtUpAtMs - idleMs
                 : UpstreamSample.NEVER;
+        ToLongFunction<TopicPartition> lag = input -> Math.max(
+                0,
+                endOffsets.getOrDefault(input, 0L)
+                        - Objects.requireNonNull(positions.get(input)).offset());
+        TopicPartition laggingInput = Collections.max(writer.inputs(), Comparator.comparingLong(lag));
         return new WriterState(
                 writer.task(),
                 commitsProgress ? progress.watermarkMs() : inputTimeMs,
@@ -96,7 +104,9 @@ final class WriterTracker {
                 caughtUpAtMs,
                 idleAtMs,
                 inputTimeMs,
-                lastInputMs > idleAtMs);
+                lastInputMs > idleAtMs,
+                laggingInput,
+                lag.applyAsLong(laggingInput));
     }
 
     private Target newTarget(

@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.join;
 
+import com.google.common.math.LongMath;
 import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
@@ -47,6 +48,7 @@ public record GracePeriod(String store, long graceMs) {
             this.clock = clock;
             this.buffer = buffer;
             this.graceMs = graceMs;
+            clock.holdsResultsUntil(newestMs -> LongMath.saturatedAdd(newestMs, graceMs));
         }
 
         /** Returns whether the grace period for this timestamp has already elapsed. */

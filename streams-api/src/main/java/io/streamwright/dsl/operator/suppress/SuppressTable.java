@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.suppress;
 
+import com.google.common.math.LongMath;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
@@ -66,6 +67,8 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
         TimeOrderedBuffer<K, V> opened = context.getStateStore(rule.store);
         buffer = opened;
         clock = Clocks.open(context, rule.store, opened.streamTimeMs(), this::earliestResult, () -> emitByTime(opened));
+        clock.holdsResultsUntil(any ->
+                opened.records() > 0 ? LongMath.saturatedAdd(opened.firstTimeMs(), rule.waitMs) : OperatorClock.NONE);
         if (rule.untilWindowCloses
                 && (upstream.hasSeveralPaths() || !upstream.buffers().isEmpty())) {
             slowest = new SlowestInput(context, upstream, rule.store);

@@ -88,6 +88,10 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
                 StreamTime.in(store),
                 timeMs -> emitsFinal ? closeMs(timeMs) : timeMs,
                 this::emitClosed);
+        if (emitsFinal) {
+            long openMs = LongMath.saturatedAdd(windows.inactivityGap(), windows.gracePeriodMs());
+            clock.holdsResultsUntil(newestMs -> LongMath.saturatedAdd(newestMs + 1, openMs));
+        }
         opened = new Opened<>(store, updates, clock);
         finals = emitsFinal
                 ? FinalResults.open(context, role, store, clock, new ClosedSessions<>(store, context))

@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.window;
 
+import com.google.common.math.LongMath;
 import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.Clocks;
@@ -65,6 +66,10 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
                 StreamTime.in(rows.store()),
                 timeMs -> emitsFinal ? windowing.firstStartEndingAfter(timeMs - windowing.graceMs() - 1) : timeMs,
                 this::emitClosed);
+        if (emitsFinal) {
+            clock.holdsResultsUntil(
+                    newestMs -> LongMath.saturatedAdd(windowing.lastEndMs(newestMs), windowing.graceMs()));
+        }
         finals = emitsFinal ? FinalResults.open(context, role, rows.store(), clock, rows.closed()) : null;
     }
 

@@ -74,6 +74,14 @@ record FixedWindowing(Windows<?> windows) implements Windowing {
     }
 
     @Override
+    public long lastEndMs(long timestamp) {
+        return windows.windowsFor(timestamp).values().stream()
+                .mapToLong(Window::end)
+                .max()
+                .orElse(0);
+    }
+
+    @Override
     public boolean isAnyStartBetween(long firstMs, long lastMs) {
         return windows.windowsFor(lastMs).keySet().stream().anyMatch(start -> start >= firstMs);
     }

@@ -67,6 +67,11 @@ public sealed interface Windowing permits FixedWindowing, SlidingWindowing {
         return Math.max(0, Math.max(0, timeMs) - sizeMs() + 1);
     }
 
+    /** Returns the time at which, but for the grace period, the windows of the newest record have all closed. */
+    default long lastEndMs(long timestamp) {
+        return timestamp + 1;
+    }
+
     /** Returns whether a window may start in {@code [firstMs, lastMs]}. */
     boolean isAnyStartBetween(long firstMs, long lastMs);
 

@@ -1,0 +1,420 @@
+package io.streamwright.runtime;
+
+import static io.streamwright.runtime.Wording.count;
+import static io.streamwright.runtime.Wording.duration;
+import static io.streamwright.runtime.Wording.names;
+import static io.streamwright.runtime.Wording.time;
+
+import io.streamwright.log.TransactionListing;
+import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.StatusBoard.OpenTask;
+import io.streamwright.runtime.TaskReport.Input;
+import io.streamwright.runtime.TaskReport.Restore;
+import io.streamwright.runtime.Wait.Kind;
+import io.streamwright.store.rocksdb.DiskSpaceWait;
+import io.streamwright.task.TaskActivity;
+import io.streamwright.task.TaskActivity.Stage;
+import io.streamwright.task.TaskEnvironment;
+import io.streamwright.task.TaskStatus;
+import io.streamwright.task.TaskWatch.Sighting;
+import io.streamwright.task.time.TimeStatus;
+import io.streamwright.topology.SinkNode;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Says what a task waits for, given an {@link Observation}.
+ *
+ * <p>Several causes often hold at once: during an outage, a task also has no input and its windows wait for time. The
+ * checks therefore run from the most basic cause to the most harmless, and the first that applies gives the sentence.
+ */
+final class Diagnosis {
+
+    /** A shorter wait is part of normal work, and naming it would only make the sentence flicker. */
+    private static final long NOTICEABLE_MS = 1_000;
+
+    /** The lag from which a task with queued records counts as working off a backlog. */
+    private static final long BACKLOG_OFFSETS = 1_000;
+
+    private final AppServices services;
+    private final Observation seen;
+
+    /** By thread name, the task whose turn has lasted noticeably long. */
+    private final Map<String, LongTurn> longTurns = new HashMap<>();
+
+    /** By repartition topic, the local writer with the most unread input. */
+    private final Map<String, TimeStatus.Writer> busiestWriters = new HashMap<>();
+
+    Diagnosis(AppServices services, Observation seen) {
+        this.services = services;
+        this.seen = seen;
+        seen.open().forEach((id, task) -> {
+            task.watch()
+                    .look()
+                    .filter(sighting -> isNoticeable(sighting.sinceMs()))
+                    .ifPresent(sighting -> longTurns.put(task.thread(), new LongTurn(id, sighting)));
+            noteWriter(task);
+        });
+    }
+
+    private void noteWriter(OpenTask task) {
+        TaskStatus status = seen.statuses().get(task.spec().id());
+        if (status == null) {
+            return;
+        }
+        status.positions().forEach((input, position) -> {
+            long lag = seen.offsets().lag(input, position).orElse(0);
+            for (var node : task.spec().subTopology().nodes()) {
+                if (lag > 0 && node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {
+                    String topic = fixed.topic().resolve(services.settings().applicationId());
+                    busiestWriters.merge(
+                            topic,
+                            new TimeStatus.Writer(task.spec().id(), topic, -1, input, lag),
+                            (one, other) -> one.lag() >= other.lag() ? one : other);
+                }
+            }
+        });
+    }
+
+    /** Explains a task that is assigned here, but that no worker has opened. */
+    Wait ofUnopened() {
+        return outage().or(this::globalRestore)
+                .orElse(new Wait(Kind.REBALANCE, "Is assigned to this instance, and waits for a thread to open it."));
+    }
+
+    private Optional<Wait> globalRestore() {
+        TaskStatus global = seen.statuses().get(TaskEnvironment.GLOBAL);
+        if (services.topology().globals().isEmpty()
+                || (global != null && global.state().equals(GlobalLoop.FOLLOWING))) {
+            return Optional.empty();
+        }
+        String progress = longest(seen.globalRestores())
+                .map(restore -> ", now " + Wording.restore(restore))
+                .orElse("");
+        return found(Kind.GLOBAL_RESTORE, "Starts when the global stores are restored" + progress + ".");
+    }
+
+    /** Explains the global stores or a standby task, which only apply the records of their inputs. */
+    Wait ofFollower(String thread, List<Input> inputs, List<Restore> restores) {
+        if (!services.supervisor().isActive()) {
+            return new Wait(Kind.STOPPED, "Has stopped with the application.");
+        }
+        return outage().or(() -> restore(restores))
+                .or(() -> failedRead(thread))
+                .or(() -> openTransaction(inputs))
+                .orElseGet(() -> inputs.isEmpty() ? new Wait(Kind.REBALANCE, "Is opening its stores.") : input(inputs));
+    }
+
+    Wait ofActive(OpenTask task, List<Input> inputs) {
+        TaskId id = task.spec().id();
+        TaskStatus status = seen.statuses().get(id);
+        Stage stage = status == null ? Stage.OPENING : status.activity().stage();
+        if (stage == Stage.FAILED || stage == Stage.CLOSED) {
+            return stopped(id, stage);
+        }
+        Optional<Wait> heldUp = fullDisk(task)
+                .or(this::outage)
+                .or(() -> restore(seen.restoresOf(task.spec())))
+                .or(() -> longTurn(task));
+        if (heldUp.isPresent() || status == null) {
+            return heldUp.orElseGet(() -> opening(id));
+        }
+        return backoff(id, status.activity())
+                .or(() -> transaction(id, status.activity()))
+                .or(() -> failedRead(task.thread()))
+                .or(() -> paused(status.activity()))
+                .or(() -> status.time().throttledBy().map(writer -> throttled(id, writer)))
+                .or(() -> queuedRecords(task, status.activity(), inputs))
+                .or(() -> status.time().laggingWriter().map(writer -> upstream(writer, status.time())))
+                .or(() -> openTransaction(inputs))
+                .or(() -> status.time().pending().map(pending -> streamTime(pending, inputs)))
+                .or(() -> keepingUp(status.activity()))
+                .or(() -> localUpstream(id, inputs))
+                .orElseGet(() -> input(inputs));
+    }
+
+    // ---- the task cannot run
+
+    private Wait stopped(TaskId id, Stage stage) {
+        Optional<ErrorEvent> failure = lastError(error -> error.task().equals(Optional.of(id))
+                && (stage == Stage.FAILED || error.outcome() == ErrorEvent.Outcome.SHUT_DOWN));
+        return new Wait(
+                Kind.STOPPED,
+                failure.map(error -> "Has stopped after " + describe(error) + ".")
+                        .orElse("Is closed."));
+    }
+
+    private Optional<Wait> fullDisk(OpenTask task) {
+        Path directory =
+                services.settings().stateDirectory().resolve(task.spec().id().toString());
+        return DiskSpaceWait.isWaiting(directory)
+                ? found(Kind.DISK, "Waits for free space on the disk of " + directory + ".")
+                : Optional.empty();
+    }
+
+    private Optional<Wait> outage() {
+        if (seen.outageMs().isEmpty()) {
+            return Optional.empty();
+        }
+        return found(
+                Kind.BROKER,
+                "Waits for the brokers at " + services.settings().logAddress() + ", which have not answered for "
+                        + duration(seen.outageMs().getAsLong()) + ".");
+    }
+
+    private Optional<Wait> restore(List<Restore> restores) {
+        for (Restore restore : restores) {
+            Optional<LogOffsets.Block> block = seen.offsets().blockAt(restore.changelog(), restore.position());
+            if (block.isPresent()) {
+                return found(
+                        Kind.OPEN_TRANSACTION,
+                        "The restore of store " + restore.store() + " waits for " + describe(block.get()) + ".");
+            }
+        }
+        String others = restores.size() > 1 ? " (and " + count(restores.size() - 1L, "more changelog") + ")" : "";
+        return longest(restores)
+                .map(restore -> new Wait(Kind.RESTORE, "Restores " + Wording.restore(restore) + others + "."));
+    }
+
+    private static Optional<Restore> longest(List<Restore> restores) {
+        return restores.stream().max(Comparator.comparingLong(restore -> restore.endOffset() - restore.position()));
+    }
+
+    private Optional<Wait> longTurn(OpenTask task) {
+        LongTurn turn = longTurns.get(task.thread());
+        if (turn == null) {
+            return Optional.empty();
+        }
+        Sighting at = turn.sighting();
+        String elapsed = duration(seen.nowMs() - at.sinceMs());
+        if (!turn.task().equals(task.spec().id())) {
+            return found(
+                    Kind.THREAD,
+                    "Waits for its thread " + task.thread() + ", which task " + turn.task() + " has occupied for "
+                            + elapsed
+                            + at.operator()
+                                    .map(operator -> " in operator " + operator)
+                                    .orElse("") + ".");
+        }
+        if (at.operator().isEmpty()) {
+            return found(
+                    Kind.TRANSACTION,
+                    "Has waited " + elapsed + " for the log, a store or an error handler in transaction "
+                            + transactionalId(turn.task()) + ".");
+        }
+        return found(
+                Kind.PROCESSOR,
+                "Waits for operator " + at.operator().get() + ", which has been running for " + elapsed
+                        + at.record().map(record -> " on " + record).orElse("") + ".");
+    }
+
+    private Optional<Wait> backoff(TaskId id, TaskActivity activity) {
+        long leftMs = activity.backoffEndMs() > seen.nowMs() ? activity.backoffEndMs() - seen.nowMs() : 0;
+        boolean repeats = leftMs > 0 || activity.stage() == Stage.OPENING;
+        return lastError(error -> repeats && isRetried(error) && error.task().equals(Optional.of(id)))
+                .map(error -> new Wait(
+                        Kind.BACKOFF,
+                        "Tries again" + (leftMs > 0 ? " in " + duration(leftMs) : "") + " after attempt "
+                                + error.attempt() + " ended with " + describe(error) + "."));
+    }
+
+    private Optional<Wait> failedRead(String thread) {
+        return lastError(error -> isRetried(error)
+                        && error.task().isEmpty()
+                        && error.location().equals(thread))
+                .map(error -> new Wait(
+                        Kind.BACKOFF,
+                        "Its thread reads again after attempt " + error.attempt() + " ended with " + describe(error)
+                                + "."));
+    }
+
+    private Optional<Wait> transaction(TaskId id, TaskActivity activity) {
+        return switch (activity.stage()) {
+            case OPENING -> Optional.of(opening(id));
+            case RESTORING -> found(Kind.RESTORE, "Compares its stores with their changelogs.");
+            case CLOSING ->
+                found(
+                        services.supervisor().isActive() ? Kind.REBALANCE : Kind.STOPPED,
+                        "Finishes transaction " + transactionalId(id) + " in order to close.");
+            case ENDING ->
+                isNoticeable(activity.callSentMs())
+                        ? found(
+                                Kind.TRANSACTION,
+                                "Has waited " + duration(seen.nowMs() - activity.callSentMs())
+                                        + " for the log to end transaction " + transactionalId(id) + ".")
+                        : Optional.empty();
+            case READY, FAILED, CLOSED -> Optional.empty();
+        };
+    }
+
+    private Wait opening(TaskId id) {
+        return new Wait(
+                Kind.TRANSACTION,
+                "Opens transactional id " + transactionalId(id) + ", which ends its previous owner's transaction.");
+    }
+
+    private Optional<Wait> paused(TaskActivity activity) {
+        boolean drains = activity.queued() > 0 && activity.awaitedInputs().isEmpty();
+        return services.supervisor().isPaused() && !drains
+                ? found(Kind.PAUSED, "Fetches no input until the paused application is resumed.")
+                : Optional.empty();
+    }
+
+    private static Wait throttled(TaskId id, TimeStatus.Writer slowest) {
+        String cause = slowest.task().equals(id)
+                ? "the tasks that read " + slowest.topic() + " catch up"
+                : "task " + slowest.task() + ", whose event time is " + time(slowest.timeMs())
+                        + ", and the tasks that read " + slowest.topic() + " catch up";
+        return new Wait(Kind.THROTTLED, "Is throttled until " + cause + ".");
+    }
+
+    // ---- the task has records
+
+    private Optional<Wait> queuedRecords(OpenTask task, TaskActivity activity, List<Input> inputs) {
+        if (activity.queued() == 0) {
+            return Optional.empty();
+        }
+        if (!activity.awaitedInputs().isEmpty() && isNoticeable(activity.lastRecordMs())) {
+            return found(
+                    Kind.EMPTY_PARTITION,
+                    "Holds " + count(activity.queued(), "record") + " back to keep timestamp order with "
+                            + names(activity.awaitedInputs()) + ", where none has arrived (max.task.idle.ms="
+                            + services.settings().task().maxIdleMs() + ").");
+        }
+        long lag = Math.max(activity.queued(), lag(inputs));
+        if (activity.slowRecordMs() > 0) {
+            return found(
+                    Kind.PROCESSOR,
+                    "Needs " + duration(activity.slowRecordMs()) + " for each record"
+                            + task.watch()
+                                    .sampleOperator()
+                                    .map(operator -> ", mostly in operator " + operator)
+                                    .orElse("")
+                            + ", with " + count(lag, "offset") + " to go.");
+        }
+        return lag >= BACKLOG_OFFSETS ? Optional.of(backlog(lag)) : Optional.empty();
+    }
+
+    private static Wait backlog(long lag) {
+        return new Wait(Kind.NOTHING, "Is processing, with " + count(lag, "offset") + " to go.");
+    }
+
+    private Optional<Wait> keepingUp(TaskActivity activity) {
+        return activity.queued() > 0 || !isNoticeable(activity.lastRecordMs())
+                ? found(Kind.NOTHING, "Is processing, and keeps up with its input.")
+                : Optional.empty();
+    }
+
+    // ---- the task needs other records
+
+    private static Wait upstream(TimeStatus.Writer writer, TimeStatus time) {
+        String reason = writer.lag() > 0
+                ? "has " + count(writer.lag(), "offset") + " of " + writer.input() + " to go"
+                : "has not caught up with the tasks that write "
+                        + writer.input().topic();
+        String effect = time.watermarkMs() < 0
+                ? "keeps " + writer.topic() + " from having a watermark"
+                : "holds the watermark of " + writer.topic() + " at " + time(time.watermarkMs());
+        return new Wait(
+                Kind.UPSTREAM,
+                "Waits for upstream task " + writer.task() + ", which " + reason + " and " + effect + ".");
+    }
+
+    private Optional<Wait> localUpstream(TaskId id, List<Input> inputs) {
+        return inputs.stream()
+                .flatMap(input ->
+                        Optional.ofNullable(busiestWriters.get(input.partition().topic())).stream())
+                .filter(writer -> !writer.task().equals(id) && lag(inputs) == 0)
+                .findFirst()
+                .map(writer -> new Wait(
+                        Kind.UPSTREAM,
+                        "Waits for upstream task " + writer.task() + ", which writes " + writer.topic() + " and has "
+                                + count(writer.lag(), "offset") + " of " + writer.input() + " to go."));
+    }
+
+    private Optional<Wait> openTransaction(List<Input> inputs) {
+        return inputs.stream()
+                .flatMap(input -> seen
+                        .offsets()
+                        .blockAt(input.partition(), input.position().orElse(-1))
+                        .stream())
+                .findFirst()
+                .map(block -> new Wait(Kind.OPEN_TRANSACTION, "Waits for " + describe(block) + "."));
+    }
+
+    private String describe(LogOffsets.Block block) {
+        String effect = "hides " + count(block.hidden(), "offset") + " of " + block.partition() + " from offset "
+                + block.offset() + " on";
+        if (block.transaction().isEmpty()) {
+            return "an open transaction, which " + effect;
+        }
+        TransactionListing open = block.transaction().get();
+        return "transaction " + open.transactionalId() + ", which has been open for "
+                + duration(seen.wallClockMs() - open.startTimeMs().orElseThrow()) + " (timeout "
+                + duration(open.timeoutMs()) + ") and " + effect;
+    }
+
+    private static Wait streamTime(TimeStatus.Pending pending, List<Input> inputs) {
+        String now = pending.timeMs() < 0
+                ? "to reach "
+                : "to advance by " + duration(pending.dueMs() - pending.timeMs()) + ", from " + time(pending.timeMs())
+                        + " to ";
+        return new Wait(
+                Kind.STREAM_TIME,
+                "Operator " + pending.operator() + " waits for stream time " + now + time(pending.dueMs())
+                        + ", which takes newer records on " + names(partitions(inputs)) + ".");
+    }
+
+    private static Wait input(List<Input> inputs) {
+        long lag = lag(inputs);
+        return lag > 0
+                ? backlog(lag)
+                : new Wait(Kind.INPUT, "Waits for new records on " + names(partitions(inputs)) + ".");
+    }
+
+    private boolean isNoticeable(long sinceMs) {
+        return sinceMs <= seen.nowMs() - NOTICEABLE_MS;
+    }
+
+    private String transactionalId(TaskId id) {
+        return services.settings().applicationId() + "-" + id;
+    }
+
+    private Optional<ErrorEvent> lastError(Predicate<ErrorEvent> wanted) {
+        return seen.errors().stream().filter(wanted).reduce((earlier, later) -> later);
+    }
+
+    private static boolean isRetried(ErrorEvent error) {
+        return error.outcome() == ErrorEvent.Outcome.RETRYING;
+    }
+
+    private static String describe(ErrorEvent error) {
+        String type = error.exception().substring(error.exception().lastIndexOf('.') + 1);
+        return type
+                + error.message()
+                        .lines()
+                        .findFirst()
+                        .map(line -> " (" + line + ")")
+                        .orElse("");
+    }
+
+    private static List<TopicPartition> partitions(List<Input> inputs) {
+        return inputs.stream().map(Input::partition).toList();
+    }
+
+    private static long lag(List<Input> inputs) {
+        return inputs.stream().mapToLong(input -> input.lag().orElse(0)).sum();
+    }
+
+    private static Optional<Wait> found(Kind kind, String sentence) {
+        return Optional.of(new Wait(kind, sentence));
+    }
+
+    private record LongTurn(TaskId task, Sighting sighting) {}
+}

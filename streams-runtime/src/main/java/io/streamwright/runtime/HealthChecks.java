@@ -1,0 +1,51 @@
+package io.streamwright.runtime;
+
+import io.streamwright.runtime.InstanceStatus.Health;
+import io.streamwright.runtime.TaskReport.Restore;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides whether an instance is alive and ready. The reasons are served without a token, so they quote no error. */
+final class HealthChecks {
+
+    private HealthChecks() {}
+
+    /** Passes unless the application has failed: a restart cures neither a restore nor an outage. */
+    static Health liveness(String state, boolean hasFailed) {
+        return hasFailed
+                ? new Health(false, "The application has failed; its state is " + state + ".")
+                : new Health(true, "The state is " + state + ".");
+    }
+
+    /**
+     * Checks an application that is running or rebalancing.
+     *
+     * @param startupStep the call to the log that the start waits for, such as {@code join the group}
+     */
+    static Health readiness(
+            boolean isRebalancing, Optional<String> startupStep, Observation seen, List<TaskReport> tasks) {
+        if (startupStep.isPresent()) {
+            return new Health(
+                    false, "The application is starting, and waits for the log to " + startupStep.get() + ".");
+        }
+        if (seen.outageMs().isPresent()) {
+            return new Health(
+                    false,
+                    "The brokers have not answered for "
+                            + Wording.duration(seen.outageMs().getAsLong()) + ".");
+        }
+        List<Restore> restores = seen.restores();
+        if (!restores.isEmpty()) {
+            long left = restores.stream()
+                    .mapToLong(restore -> Math.max(0, restore.endOffset() - restore.position()))
+                    .sum();
+            return new Health(
+                    false,
+                    "Restoring " + Wording.count(restores.size(), "changelog partition") + ", with "
+                            + Wording.count(left, "offset") + " left.");
+        }
+        return isRebalancing
+                ? new Health(false, "The application is rebalancing: it waits for its tasks to be assigned and opened.")
+                : new Health(true, "Running " + Wording.count(tasks.size(), "task") + ".");
+    }
+}

@@ -1,0 +1,167 @@
+package io.streamwright.runtime;
+
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.TransactionListing;
+import io.streamwright.loop.Clock;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks up the ends of an instance's partitions in the background. That shows what workers cannot: the lag of
+ * partitions that they do not fetch, the open transactions that they wait for, and an outage, during which a consumer
+ * merely returns no records.
+ *
+ * <p>Thread-safe. The lock is never held during a call to the log. Times are milliseconds of a monotonic clock.
+ */
+final class LogProbe {
+
+    /** How long a look-up may go unanswered before the log counts as unreachable. */
+    static final long OUTAGE_AFTER_MS = 3_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogProbe.class);
+
+    private static final long WATCHED_INTERVAL_MS = 1_000;
+    private static final long UNWATCHED_INTERVAL_MS = 10_000;
+
+    /** How long after a reading of the results the shorter interval applies. */
+    private static final long WATCHED_FOR_MS = 60_000;
+
+    private static final long NEVER = Long.MIN_VALUE;
+
+    private final Clock clock;
+
+    private LogOffsets offsets = LogOffsets.NONE;
+    private long watchedUntilMs = NEVER;
+    private long lastEndedMs = NEVER;
+    private long unansweredSinceMs = NEVER;
+    private boolean lookingUp;
+    private boolean identifying;
+
+    /** For each blocked partition, the offset of the transaction that was last searched for. */
+    private Map<TopicPartition, Long> searched = Map.of();
+
+    LogProbe(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Returns the latest results, and has them refreshed more often for a while. */
+    synchronized LogOffsets offsets() {
+        watchedUntilMs = clock.monotonicMs() + WATCHED_FOR_MS;
+        return offsets;
+    }
+
+    /** Returns for how long the log has not responded; empty if it is reachable. */
+    synchronized OptionalLong outageMs() {
+        long silentMs = unansweredSinceMs == NEVER ? 0 : clock.monotonicMs() - unansweredSinceMs;
+        return silentMs >= OUTAGE_AFTER_MS ? OptionalLong.of(silentMs) : OptionalLong.empty();
+    }
+
+    synchronized boolean isDue() {
+        long nowMs = clock.monotonicMs();
+        long intervalMs = nowMs < watchedUntilMs ? WATCHED_INTERVAL_MS : UNWATCHED_INTERVAL_MS;
+        return !lookingUp && nowMs >= lastEndedMs + intervalMs;
+    }
+
+    /**
+     * Starts a look-up on the log's executor for blocking calls. Call it only if one {@link #isDue}.
+     *
+     * @param positions the partitions to look up, each with the next offset that its reader needs
+     */
+    void start(LogClient log, Map<TopicPartition, Long> positions) {
+        synchronized (this) {
+            lookingUp = true;
+            unansweredSinceMs = unansweredSinceMs == NEVER ? clock.monotonicMs() : unansweredSinceMs;
+        }
+        log.blockingCalls().execute(() -> lookUp(log, positions));
+    }
+
+    private void lookUp(LogClient log, Map<TopicPartition, Long> positions) {
+        boolean answered = true;
+        try {
+            Map<TopicPartition, Long> end = log.topics().endOffsets(positions.keySet());
+            List<TopicPartition> unread = end.keySet().stream()
+                    .filter(partition -> positions.getOrDefault(partition, 0L) < end.getOrDefault(partition, 0L))
+                    .toList();
+            Map<TopicPartition, Long> stable = new HashMap<>(end);
+            stable.putAll(log.topics().stableOffsets(unread));
+            if (update(stable, end)) {
+                log.blockingCalls().execute(() -> identify(log.topics()));
+            }
+        } catch (RuntimeException e) {
+            // Tasks meet and report the errors that matter to them.
+            LOG.debug("cannot look up the end offsets", e);
+            answered = !(e instanceof RetriableException) || e instanceof UnknownTopicOrPartitionException;
+        } finally {
+            ended(answered);
+        }
+    }
+
+    private synchronized void ended(boolean answered) {
+        lookingUp = false;
+        lastEndedMs = clock.monotonicMs();
+        unansweredSinceMs = answered ? NEVER : unansweredSinceMs;
+    }
+
+    /** Stores the result of a look-up, and returns whether the caller must {@link #identify} a new block. */
+    private synchronized boolean update(Map<TopicPartition, Long> stable, Map<TopicPartition, Long> end) {
+        Map<TopicPartition, LogOffsets.Block> blocks = new HashMap<>();
+        stable.forEach((partition, offset) -> {
+            if (offset.equals(offsets.stable().get(partition))
+                    && offset < offsets.end().getOrDefault(partition, 0L)) {
+                long hidden = end.getOrDefault(partition, offset) - offset;
+                Optional<TransactionListing> known =
+                        offsets.blockAt(partition, offset).flatMap(LogOffsets.Block::transaction);
+                blocks.put(partition, new LogOffsets.Block(partition, offset, hidden, known));
+            }
+        });
+        offsets = new LogOffsets(stable, end, blocks);
+        Map<TopicPartition, Long> blocked = new HashMap<>();
+        blocks.forEach((partition, block) -> blocked.put(partition, block.offset()));
+        // Listing transactions is expensive on a large cluster: once for each block, and only if somebody looks.
+        if (identifying
+                || clock.monotonicMs() >= watchedUntilMs
+                || searched.entrySet().containsAll(blocked.entrySet())) {
+            return false;
+        }
+        searched = blocked;
+        identifying = true;
+        return true;
+    }
+
+    private void identify(LogTopics topics) {
+        List<TransactionListing> listed = List.of();
+        try {
+            listed = topics.transactions();
+        } catch (RuntimeException e) {
+            LOG.debug("cannot list the transactions, so the open one stays unnamed", e);
+        } finally {
+            identified(listed);
+        }
+    }
+
+    private synchronized void identified(List<TransactionListing> listed) {
+        identifying = false;
+        Map<TopicPartition, LogOffsets.Block> blocks = new HashMap<>(offsets.blocks());
+        blocks.replaceAll((partition, block) -> Long.valueOf(block.offset()).equals(searched.get(partition))
+                ? new LogOffsets.Block(partition, block.offset(), block.hidden(), oldestOn(partition, listed))
+                : block);
+        offsets = new LogOffsets(offsets.stable(), offsets.end(), blocks);
+    }
+
+    private static Optional<TransactionListing> oldestOn(TopicPartition partition, List<TransactionListing> listed) {
+        return listed.stream()
+                .filter(open ->
+                        open.startTimeMs().isPresent() && open.partitions().contains(partition))
+                .min(Comparator.comparingLong(open -> open.startTimeMs().getAsLong()));
+    }
+}

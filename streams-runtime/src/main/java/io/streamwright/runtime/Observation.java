@@ -1,0 +1,55 @@
+package io.streamwright.runtime;
+
+import io.streamwright.assign.TaskSpec;
+import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.StatusBoard.OpenTask;
+import io.streamwright.runtime.TaskReport.Restore;
+import io.streamwright.task.TaskStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Everything that an instance's threads had published about their progress at one moment.
+ *
+ * @param nowMs the moment by the monotonic clock
+ * @param outageMs for how long the log has not responded; empty if it is reachable
+ * @param restores the restores of all stores
+ * @param globalRestores those of global stores
+ */
+record Observation(
+        long nowMs,
+        long wallClockMs,
+        Map<TaskId, OpenTask> open,
+        Map<TaskId, TaskStatus> statuses,
+        LogOffsets offsets,
+        OptionalLong outageMs,
+        List<Restore> restores,
+        List<Restore> globalRestores,
+        List<ErrorEvent> errors) {
+
+    static Observation of(AppServices services) {
+        StatusBoard board = services.board();
+        List<Restore> restores = services.restoreReports().restoring();
+        return new Observation(
+                services.clock().monotonicMs(),
+                services.clock().nowMs(),
+                board.openTasks(),
+                board.snapshot().statuses(),
+                board.offsets(),
+                board.probe().outageMs(),
+                restores,
+                restores.stream()
+                        .filter(restore -> services.topology().globals().stream()
+                                .anyMatch(global -> global.stores().contains(restore.store())))
+                        .toList(),
+                board.errors().events());
+    }
+
+    List<Restore> restoresOf(TaskSpec task) {
+        return restores.stream()
+                .filter(restore -> restore.changelog().partition() == task.id().partition()
+                        && task.subTopology().stores().contains(restore.store()))
+                .toList();
+    }
+}

@@ -1,0 +1,66 @@
+package io.streamwright.runtime;
+
+import io.streamwright.metrics.TaskCounters;
+import io.streamwright.task.TaskStatus;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs an instance's work once per {@code log.summary.interval.ms}. Confined to the {@link StatusLoop}. */
+final class PeriodicSummary {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeriodicSummary.class);
+
+    private final AppServices services;
+    private final long intervalMs;
+
+    private long lastMs;
+    private TaskCounters last = TaskCounters.NONE;
+
+    /** Creates a summary that is never logged if the interval is negative. */
+    PeriodicSummary(AppServices services, long intervalMs) {
+        this.services = services;
+        this.intervalMs = intervalMs;
+        this.lastMs = services.clock().monotonicMs();
+    }
+
+    /** Logs the counts since the last summary, and for each kind of standstill the sentence of one task. */
+    void logIfDue() {
+        long elapsedMs = services.clock().monotonicMs() - lastMs;
+        if (intervalMs < 0 || elapsedMs < intervalMs || !LOG.isInfoEnabled()) {
+            return;
+        }
+        lastMs += elapsedMs;
+        StatusBoard.Snapshot board = services.board().snapshot();
+        TaskCounters total =
+                board.statuses().values().stream().map(TaskStatus::counters).reduce(board.former(), TaskCounters::plus);
+        List<TaskReport> tasks = new TaskReports(services).all();
+        Map<Wait.Kind, Integer> waits = new EnumMap<>(Wait.Kind.class);
+        tasks.forEach(task -> waits.merge(task.waitingFor().kind(), 1, Integer::sum));
+        LOG.info(
+                "application {} in the last {}: records={} commits={} aborts={} dropped={} errors={}; now lag={} tasks={} waiting.for={}",
+                services.settings().applicationId(),
+                Wording.duration(elapsedMs),
+                total.processed() - last.processed(),
+                total.commits() - last.commits(),
+                total.aborts() - last.aborts(),
+                total.dropped() - last.dropped(),
+                errors(total) - errors(last),
+                tasks.stream().mapToLong(task -> task.lag().orElse(0)).sum(),
+                tasks.size(),
+                waits);
+        last = total;
+        waits.keySet().removeAll(List.of(Wait.Kind.NOTHING, Wait.Kind.INPUT));
+        for (TaskReport task : tasks) {
+            if (waits.remove(task.waitingFor().kind()) != null) {
+                LOG.info("task {}: {}", task.id(), task.waitingFor().sentence());
+            }
+        }
+    }
+
+    private static long errors(TaskCounters counters) {
+        return counters.errors().values().stream().mapToLong(Long::longValue).sum();
+    }
+}

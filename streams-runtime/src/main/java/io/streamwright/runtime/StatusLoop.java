@@ -1,0 +1,77 @@
+package io.streamwright.runtime;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.streamwright.assign.TaskSpec;
+import io.streamwright.log.LogClient;
+import io.streamwright.loop.LoopThread;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that drives the {@link LogProbe} and the {@link PeriodicSummary}, so that both go on while workers are
+ * held up. Thread-safe.
+ */
+final class StatusLoop implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StatusLoop.class);
+
+    private static final long TICK_MS = 250;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final AppServices services;
+    private final LogClient log;
+    private final PeriodicSummary summary;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final LoopThread thread;
+
+    StatusLoop(String name, AppServices services, LogClient log, PeriodicSummary summary) {
+        this.services = services;
+        this.log = log;
+        this.summary = summary;
+        this.thread = LoopThread.start(name, this::run);
+    }
+
+    private void run() {
+        while (!Uninterruptibles.awaitUninterruptibly(closing, TICK_MS, TimeUnit.MILLISECONDS)) {
+            try {
+                LogProbe probe = services.board().probe();
+                if (probe.isDue()) {
+                    probe.start(log, positions());
+                }
+                summary.logIfDue();
+            } catch (RuntimeException e) {
+                LOG.warn("cannot update the status; processing is not affected", e);
+            }
+        }
+    }
+
+    private Map<TopicPartition, Long> positions() {
+        Map<TopicPartition, Long> positions = new HashMap<>();
+        for (TaskSpec task : services.localTasks().active().orElse(List.of())) {
+            task.inputs().keySet().forEach(input -> positions.put(input, 0L));
+        }
+        services.board().snapshot().statuses().values().forEach(status -> positions.putAll(status.positions()));
+        services.restoreReports()
+                .restoring()
+                .forEach(restore -> positions.put(restore.changelog(), restore.position()));
+        if (positions.isEmpty()) { // an instance without tasks must notice an outage too
+            services.localTasks().anyInput().ifPresent(input -> positions.put(input, Long.MAX_VALUE));
+        }
+        return positions;
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+        if (!thread.join(CLOSE_TIMEOUT)) {
+            LOG.debug("a look-up of end offsets is still waiting for the log");
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package io.streamwright.runtime;
+
+import io.streamwright.assign.TaskSpec;
+import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.StatusBoard.OpenTask;
+import io.streamwright.runtime.TaskReport.Input;
+import io.streamwright.runtime.TaskReport.Restore;
+import io.streamwright.runtime.TaskReport.Role;
+import io.streamwright.store.view.Catchup;
+import io.streamwright.task.TaskEnvironment;
+import io.streamwright.task.TaskStatus;
+import io.streamwright.task.time.TimeStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Builds the reports on an instance's tasks from what workers and the {@link LogProbe} have published, without waiting
+ * for either. An instance of this class stands for one moment, and is confined to its creator's thread.
+ */
+final class TaskReports {
+
+    private static final Comparator<TopicPartition> BY_NAME =
+            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+
+    private final AppServices services;
+    private final Observation seen;
+    private final Diagnosis diagnosis;
+
+    TaskReports(AppServices services) {
+        this.services = services;
+        this.seen = Observation.of(services);
+        this.diagnosis = new Diagnosis(services, seen);
+    }
+
+    Observation observation() {
+        return seen;
+    }
+
+    List<TaskReport> all() {
+        Map<TaskId, TaskReport> reports = new TreeMap<>();
+        for (TaskSpec task : services.localTasks().active().orElse(List.of())) {
+            if (!seen.open().containsKey(task.id()) && services.supervisor().isActive()) {
+                reports.put(task.id(), unopened(task));
+            }
+        }
+        seen.open().forEach((id, task) -> reports.put(id, active(task)));
+        for (TaskId id : services.localTasks().assignedStandbys()) {
+            if (services.supervisor().isActive()) {
+                reports.computeIfAbsent(id, this::standby);
+            }
+        }
+        TaskStatus global = seen.statuses().get(TaskEnvironment.GLOBAL);
+        if (!services.topology().globals().isEmpty()
+                && (global != null || !seen.globalRestores().isEmpty())) {
+            reports.put(TaskEnvironment.GLOBAL, global(Optional.ofNullable(global)));
+        }
+        return List.copyOf(reports.values());
+    }
+
+    private TaskReport unopened(TaskSpec task) {
+        return withoutTimes(
+                task.id(),
+                Role.ACTIVE,
+                "",
+                "ASSIGNED",
+                0,
+                inputs(task.inputs().keySet(), Map.of()),
+                List.of(),
+                diagnosis.ofUnopened());
+    }
+
+    private TaskReport active(OpenTask task) {
+        TaskId id = task.spec().id();
+        Optional<TaskStatus> status = Optional.ofNullable(seen.statuses().get(id));
+        List<Input> inputs = inputs(
+                task.spec().inputs().keySet(), status.map(TaskStatus::positions).orElse(Map.of()));
+        TimeStatus time = status.map(TaskStatus::time).orElse(TimeStatus.NONE);
+        return new TaskReport(
+                id,
+                Role.ACTIVE,
+                task.thread(),
+                status.map(TaskStatus::state).orElse("OPENING"),
+                status.map(TaskStatus::records).orElse(0L),
+                inputs,
+                known(time.streamTimeMs()),
+                known(time.watermarkMs()),
+                status.flatMap(any -> any.transactions().lastCommit())
+                        .map(commit -> new TaskReport.Commit(
+                                seen.wallClockMs() - (seen.nowMs() - commit.atMs()),
+                                Duration.ofMillis(commit.latencyMs()))),
+                seen.restoresOf(task.spec()),
+                diagnosis.ofActive(task, inputs));
+    }
+
+    private TaskReport global(Optional<TaskStatus> status) {
+        Map<TopicPartition, Long> positions = status.map(TaskStatus::positions).orElse(Map.of());
+        List<Input> inputs = inputs(positions.keySet(), positions);
+        String state = status.map(TaskStatus::state).orElse("RESTORING");
+        return withoutTimes(
+                TaskEnvironment.GLOBAL,
+                Role.GLOBAL,
+                threadName("global"),
+                state,
+                status.map(TaskStatus::records).orElse(0L),
+                inputs,
+                seen.globalRestores(),
+                diagnosis.ofFollower(threadName("global"), inputs, seen.globalRestores()));
+    }
+
+    private TaskReport standby(TaskId id) {
+        Map<TopicPartition, Catchup> offsets = new TreeMap<>(BY_NAME);
+        offsets.putAll(services.localTasks().standbyOffsets(id));
+        List<Input> inputs = new ArrayList<>();
+        offsets.forEach((changelog, catchup) -> inputs.add(
+                new Input(changelog, OptionalLong.of(catchup.position()), OptionalLong.of(catchup.missing()))));
+        String thread = threadName("standby");
+        return withoutTimes(
+                id,
+                Role.STANDBY,
+                thread,
+                "FOLLOWING",
+                0,
+                inputs,
+                List.of(),
+                diagnosis.ofFollower(thread, inputs, List.of()));
+    }
+
+    private String threadName(String role) {
+        return services.settings().workers().namePrefix() + "-" + role;
+    }
+
+    private List<Input> inputs(Collection<TopicPartition> partitions, Map<TopicPartition, Long> positions) {
+        return partitions.stream()
+                .sorted(BY_NAME)
+                .map(partition -> new Input(
+                        partition,
+                        known(positions.getOrDefault(partition, -1L)),
+                        seen.offsets().lag(partition, positions.get(partition))))
+                .toList();
+    }
+
+    private static OptionalLong known(long value) {
+        return value < 0 ? OptionalLong.empty() : OptionalLong.of(value);
+    }
+
+    private static TaskReport withoutTimes(
+            TaskId id,
+            Role role,
+            String thread,
+            String state,
+            long records,
+            List<Input> inputs,
+            List<Restore> restores,
+            Wait wait) {
+        OptionalLong none = OptionalLong.empty();
+        return new TaskReport(id, role, thread, state, records, inputs, none, none, Optional.empty(), restores, wait);
+    }
+}
