@@ -80,6 +80,12 @@ final class TopologyDiagramTest {
     }
 
     @Test
+    void formulaOrIconInAName_isSplitInvisibly() {
+        assertThat(new Topology().addSource("$$fa:fa-user", "in").toMermaid())
+                .contains("\"#36;#8288;#36;fa#58;#8288;fa-user<br>");
+    }
+
+    @Test
     void repartitionTopic_joinsTwoSubTopologies() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(Pattern.compile("in-.*"))

@@ -7,10 +7,15 @@ import java.util.regex.Pattern;
 /** Writes a diagram as a Mermaid flowchart. */
 public final class MermaidFormat {
     /**
-     * Characters that are written as entity codes. Even within quotes, Mermaid interprets HTML, Markdown, formulas,
-     * icon names and some keywords, so only a few characters in harmless positions stay as they are.
+     * Characters that are written as entity codes. Even within quotes, Mermaid interprets HTML, Markdown and some
+     * keywords, so only a few characters in harmless positions stay as they are.
      */
     private static final Pattern ESCAPED = Pattern.compile("(?![.-]\\p{Alnum}|:\\d+\\z)[^\\p{L}\\p{N}]");
+
+    /** Mermaid finds formulas ({@code $$}) and icons ({@code fa:fa-}) even after decoding, unless they are split here. */
+    private static final Pattern SPLIT = Pattern.compile("(?<=\\$)(?=\\$)|(?<=:)(?=fa-)");
+
+    private static final String WORD_JOINER = Character.toString(0x2060);
 
     private MermaidFormat() {}
 
@@ -40,6 +45,7 @@ public final class MermaidFormat {
     }
 
     private static String escape(String text) {
-        return ESCAPED.matcher(text).replaceAll(found -> "#" + found.group().codePointAt(0) + ";");
+        String split = SPLIT.matcher(text).replaceAll(WORD_JOINER);
+        return ESCAPED.matcher(split).replaceAll(found -> "#" + found.group().codePointAt(0) + ";");
     }
 }
