@@ -45,7 +45,10 @@ final class GraphLayout {
 
     /** Returns a top-down layout with room for a title. */
     static GraphLayout ofOperators() {
-        return new GraphLayout(Direction.DOWN, 24, 16, new ElkPadding(40, 14, 14, 14));
+        GraphLayout layout = new GraphLayout(Direction.DOWN, 24, 16, new ElkPadding(40, 14, 14, 14));
+        // Chains that share only a store stand side by side.
+        layout.graph.setProperty(LayeredOptions.SEPARATE_CONNECTED_COMPONENTS, false);
+        return layout;
     }
 
     /** Returns a left-to-right layout. */

@@ -27,7 +27,7 @@ record TopologyView(Bounds bounds, List<Topic> topics, List<SubTopology> subTopo
     // The sizes of the boxes that graph.css fills.
     private static final int TOPIC_WIDTH = 150;
     private static final int TOPIC_HEIGHT = 58;
-    private static final int OPERATOR_WIDTH = 240;
+    private static final int OPERATOR_WIDTH = 220;
     private static final int OPERATOR_HEIGHT = 66;
     private static final int ROW_HEIGHT = 18;
 

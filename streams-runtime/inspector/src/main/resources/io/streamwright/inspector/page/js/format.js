@@ -22,6 +22,8 @@ export const duration = orUnknown(ms => {
 /** Formats a time of day in the browser's time zone. */
 export const clock = ms => new Date(ms).toLocaleTimeString('en-GB');
 
+export const preciseClock = ms => `${clock(ms)}.${String(Math.floor(ms) % 1000).padStart(3, '0')}`;
+
 /** Formats a record's timestamp in UTC; one beyond the range of dates stays a number. */
 export const eventTime = orUnknown(ms => new Date(ms).toJSON()?.replace('T', ' ').replace('Z', '') ?? String(ms));
 

@@ -59,18 +59,16 @@ export class Graph {
   }
 
   #operator(operator) {
-    const method = operator.call?.split('.').at(-1);
+    const [name, note] = captionOf(operator);
     const verb = operator.kind === 'SOURCE' ? 'reads' : 'writes';
-    // A generated name ends in a sequence number, and says less than the DSL method.
-    const briefName = /-\d{10}/.test(operator.name) ? method : operator.name;
     return this.#box(operator, 'operator',
-      element('span', {class: 'name'}, operator.name),
-      element('span', {class: 'line muted'}, [operator.line, method].filter(Boolean).join(' · ')),
+      element('span', {}, element('span', {class: 'name'}, name), element('span', {class: 'note muted'}, note)),
+      element('span', {class: 'line muted'}, operator.line),
       topicsOf(operator).map(topic => element('span', {}, muted(`${verb} `), topic.name)),
       operator.stores.map(store => element('span', {class: 'store'}, muted('store '), store)),
       element('span', {class: 'counts'},
         element('span', {class: 'rate'}), element('span', {class: 'total muted'}), element('span', {class: 'drops'})),
-      element('span', {class: 'brief'}, briefName),
+      element('span', {class: 'brief'}, name),
       element('span', {class: 'brief rate'}));
   }
 
@@ -87,6 +85,13 @@ export class Graph {
     this.#boxes.set(item, box);
     return place(box, item.bounds);
   }
+}
+
+/** Returns a title and a note. A generated name says less than the DSL method, so it is shortened to the note. */
+function captionOf({name, call, kind}) {
+  const method = call?.startsWith('Topology.') ? undefined : call?.split('.').at(-1);
+  const generated = name.match(/^K(?:STREAM|TABLE)-(.*-)0+(\d+.*)$/);
+  return generated && method ? [method, generated[1] + generated[2]] : [name, method ?? format.words(kind)];
 }
 
 function showCounts(box, {records, rate, dropped}) {

@@ -50,7 +50,7 @@ async function poll() {
     lastStatus = await get('status');
     showHeader(lastStatus);
     await view.refresh(lastStatus);
-    showBanner(lastStatus.readiness.ok ? '' : lastStatus.readiness.reason, false);
+    showBanner(lastStatus.readiness.ok ? '' : `Not ready. ${lastStatus.readiness.reason}`, false);
   } catch (error) {
     const since = lastStatus ? ` since ${clock(lastStatus.timeMs)}` : '';
     showBanner(`No update${since}: ${error.message}. Retrying…`, true);

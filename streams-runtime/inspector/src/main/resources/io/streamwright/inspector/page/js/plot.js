@@ -3,8 +3,8 @@ import {element, muted, setText} from './dom.js';
 import {clock} from './format.js';
 
 const HEIGHT = 112;
+const MIN_TOP = 4;
 const MIN_SPAN_MS = 30_000;
-const FONT = '11px system-ui, "Liberation Sans", sans-serif';
 
 const colour = name => getComputedStyle(document.body).getPropertyValue(`--${name}`);
 
@@ -49,7 +49,8 @@ export class Plot {
   }
 
   #chartOptions() {
-    const axis = {font: FONT, stroke: () => colour('muted'), ticks: {show: false}};
+    const font = `11px ${getComputedStyle(document.body).fontFamily}`;
+    const axis = {font, stroke: () => colour('muted'), ticks: {show: false}};
     return {
       width: 300,
       height: HEIGHT,
@@ -60,7 +61,7 @@ export class Plot {
       hooks: {setCursor: [chart => this.#showHeadline(chart.cursor.idx)]},
       scales: {
         x: {range: (chart, min, max) => [Math.min(min, max - MIN_SPAN_MS), max]},
-        y: {range: (chart, min, max) => [0, max > 0 ? max * 1.15 : 1]},
+        y: {range: (chart, min, max) => [0, Math.max(MIN_TOP, max * 1.15)]},
       },
       axes: [
         {...axis, size: 24, space: 90, grid: {show: false}, values: (chart, times) => times.map(clock)},

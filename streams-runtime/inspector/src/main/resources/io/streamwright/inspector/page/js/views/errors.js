@@ -6,6 +6,7 @@ import {Table} from '../table.js';
 
 const OUTCOME_TONES = {RECOVERED: 'good', TASK_FAILED: 'bad', SHUT_DOWN: 'bad', TASK_CLOSED: 'neutral'};
 const MIN_SPAN_MS = 1000;
+const PRECISE_SPAN_MS = 10_000;
 const AXIS_FRACTIONS = [0, 0.25, 0.5, 0.75, 1];
 
 const filter = byId('error-filter');
@@ -63,6 +64,7 @@ function showTimeline(oldestFirst) {
     element('span', {class: 'mono'}, category),
     element('div', {class: 'lane'}, oldestFirst.filter(error => categoryOf(error) === category).map(dot)),
   ]);
-  const ticks = AXIS_FRACTIONS.map(fraction => element('span', {}, format.clock(endMs - spanMs * (1 - fraction))));
+  const clock = spanMs < PRECISE_SPAN_MS ? format.preciseClock : format.clock;
+  const ticks = AXIS_FRACTIONS.map(fraction => element('span', {}, clock(endMs - spanMs * (1 - fraction))));
   byId('timeline').replaceChildren(...lanes, element('div', {class: 'time-axis'}, ticks));
 }

@@ -11,6 +11,7 @@ import {Viewport} from '../viewport.js';
 import {groupByWait} from '../waits.js';
 
 const HISTORY_MS = 15 * 60_000;
+const SENTENCES_PER_CAUSE = 2;
 const ZOOM_STEP = 1.3;
 
 const plots = [
@@ -57,9 +58,10 @@ async function refreshPlots(nowMs) {
 }
 
 function showWaits(tasks) {
+  const sentence = task => element('p', {}, element('strong', {}, `${task.id} `), task.waitingFor.sentence);
   const groups = groupByWait(tasks).map(({kind, label, tone, tasks: waiting}) => element('li', {},
     link('tasks', {kind}, {}, pill(tone, label), format.counted(waiting.length, 'task')),
-    element('p', {}, element('span', {class: 'mono muted'}, `${waiting[0].id} `), waiting[0].waitingFor.sentence)));
+    waiting.slice(0, SENTENCES_PER_CAUSE).map(sentence)));
   patch(byId('waits'), groups.length > 0 ? groups : [element('li', {}, muted('This instance has no tasks.'))]);
 }
 
