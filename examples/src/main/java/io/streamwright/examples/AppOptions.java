@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of every job that runs an application. */
@@ -44,6 +45,9 @@ public final class AppOptions {
     @Between(max = 3_600_000)
     Optional<Long> progressMs = Optional.empty();
 
+    @Mixin
+    InspectOptions inspect = new InspectOptions();
+
     public int workers() {
         return workers;
     }
@@ -54,6 +58,10 @@ public final class AppOptions {
 
     public Progress progress(Console console) {
         return Progress.of(progressMs.map(Duration::ofMillis), console);
+    }
+
+    public Inspection inspection(Console console) {
+        return new Inspection(inspect, console);
     }
 
     /** Returns the job's data directory, creating it if necessary. */

@@ -38,6 +38,10 @@ public final class StopSignal implements AutoCloseable {
         return fired.getCount() == 0;
     }
 
+    public void await() throws InterruptedException {
+        fired.await();
+    }
+
     /** Waits for the signal; returns false on timeout. */
     public boolean await(Duration timeout) throws InterruptedException {
         return fired.await(timeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -14,18 +14,21 @@ public final class WatchedApp implements AutoCloseable {
 
     private final StreamsApp app;
     private final Progress progress;
+    private final Inspection inspection;
     private AppProgress last = AppProgress.NONE;
 
-    private WatchedApp(StreamsApp app, Progress progress) {
+    private WatchedApp(StreamsApp app, Progress progress, Inspection inspection) {
         this.app = app;
         this.progress = progress;
+        this.inspection = inspection;
     }
 
     /** Starts an application. */
-    public static WatchedApp start(Topology topology, Properties settings, Progress progress) {
-        StreamsApp app = new StreamsApp(topology, settings);
+    public static WatchedApp start(Topology topology, Properties settings, Progress progress, Inspection inspection) {
+        StreamsApp app = new StreamsApp(topology, inspection.addTo(settings));
         app.start();
-        return new WatchedApp(app, progress);
+        inspection.printUrl(app);
+        return new WatchedApp(app, progress, inspection);
     }
 
     /**
@@ -82,6 +85,12 @@ public final class WatchedApp implements AutoCloseable {
         }
         last = read();
         return true;
+    }
+
+    /** If the inspector is on, keeps the application running until Ctrl-C. */
+    public void stayForInspection() throws InterruptedException {
+        progress.end();
+        inspection.awaitCtrlC();
     }
 
     /** Returns the progress as of the last display update or completed {@code finish} call. */

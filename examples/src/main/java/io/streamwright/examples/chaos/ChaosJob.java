@@ -6,6 +6,7 @@ import io.streamwright.cli.launch.UsageException;
 import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
+import io.streamwright.examples.InspectOptions;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.ledger.LedgerJob;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Kills ledger processes with SIGKILL at random times, then lets one finish and audits the results. */
@@ -82,6 +84,9 @@ public final class ChaosJob extends Job {
             description = "An empty directory, which is kept (default: a temporary one, deleted on success).")
     Optional<Path> keptDirectory = Optional.empty();
 
+    @Mixin
+    InspectOptions inspect = new InspectOptions();
+
     public ChaosJob(Console console) {
         super(console);
     }
@@ -97,8 +102,10 @@ public final class ChaosJob extends Job {
             if (server.isPresent()) {
                 console.printLine("the broker at %s is not restarted: only ledgers are killed", ledgerLog.place());
             }
+            LedgerInspectors inspectors = LedgerInspectors.of(inspect, ledgerLog.ledgers());
+            inspectors.printUrls(console);
             long start = System.nanoTime();
-            try (Ledgers ledgers = new Ledgers(console, ledgerLog, ledgerOptions(ledgerLog), data.path())) {
+            try (Ledgers ledgers = new Ledgers(console, ledgerLog, ledgerOptions(ledgerLog), inspectors, data.path())) {
                 schedule.execute(ledgers, ledgerLog, console);
                 ledgers.stopAll();
                 passed = ledgers.finish(List.of("--payments", "1"));

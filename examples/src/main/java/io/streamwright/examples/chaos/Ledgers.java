@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The ledger processes of a chaos run. Confined to the job's thread. */
 final class Ledgers implements AutoCloseable {
@@ -18,6 +19,7 @@ final class Ledgers implements AutoCloseable {
     private final Console console;
     private final LedgerLog ledgerLog;
     private final List<String> options;
+    private final LedgerInspectors inspectors;
     private final Path directory;
     private final Map<Integer, LedgerProcess> running = new TreeMap<>();
     private int lastStarted;
@@ -28,10 +30,11 @@ final class Ledgers implements AutoCloseable {
      * @param options options for every process, in addition to {@link LedgerLog#optionsOf}
      * @param directory the directory for the processes' output files
      */
-    Ledgers(Console console, LedgerLog ledgerLog, List<String> options, Path directory) {
+    Ledgers(Console console, LedgerLog ledgerLog, List<String> options, LedgerInspectors inspectors, Path directory) {
         this.console = console;
         this.ledgerLog = ledgerLog;
         this.options = List.copyOf(options);
+        this.inspectors = inspectors;
         this.directory = directory;
     }
 
@@ -44,7 +47,10 @@ final class Ledgers implements AutoCloseable {
         boolean first = running.isEmpty();
         for (int number = 0; number < ledgerLog.ledgers(); number++) {
             if (!running.containsKey(number)) {
-                start(number, pace);
+                start(
+                        number,
+                        Stream.concat(pace.stream(), inspectors.optionsOf(number).stream())
+                                .toList());
             }
             if (first && ledgerLog.ledgers() > 1) {
                 awaitWork(number); // it creates the topics that the others need
@@ -53,10 +59,10 @@ final class Ledgers implements AutoCloseable {
         }
     }
 
-    private LedgerProcess start(int number, List<String> pace) throws IOException {
+    private LedgerProcess start(int number, List<String> more) throws IOException {
         List<String> all = new ArrayList<>(ledgerLog.optionsOf(number));
         all.addAll(options);
-        all.addAll(pace);
+        all.addAll(more);
         LedgerProcess started = LedgerProcess.start(console.home(), all, directory, "ledger-" + (number + 1));
         running.put(number, started);
         lastStarted = number;

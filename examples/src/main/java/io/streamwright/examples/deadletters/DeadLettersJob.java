@@ -5,6 +5,7 @@ import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.CsvFileOption;
 import io.streamwright.examples.DataDirectory;
+import io.streamwright.examples.Inspection;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.LineFile;
 import io.streamwright.examples.Progress;
@@ -63,15 +64,18 @@ public final class DeadLettersJob extends Job {
         int workers = options.workers();
         Progress progress = options.progress(console);
         DataDirectory data = options.dataDirectory(console, "dead-letters");
-        try (LogClient log = data.openLog("dead-letters")) {
+        try (Inspection inspection = options.inspection(console);
+                LogClient log = data.openLog("dead-letters")) {
             int partitions = options.createTopics(log, QuakeTopology.TOPICS);
             int lines;
             try (WatchedApp app = WatchedApp.start(
                     QuakeTopology.topology(),
                     QuakeTopology.with(data.settings(QuakeTopology.APPLICATION_ID, workers)),
-                    progress)) {
+                    progress,
+                    inspection)) {
                 lines = file.copyTo(log, QuakeTopology.LINES, line -> null);
                 app.finish("reading");
+                app.stayForInspection();
             }
             console.printLine(
                     "%s: %,d lines, %,d of them new", file.path(), file.lines().size(), lines);

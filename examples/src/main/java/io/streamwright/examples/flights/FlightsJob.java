@@ -4,6 +4,7 @@ import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.CsvFileOption;
 import io.streamwright.examples.DataDirectory;
+import io.streamwright.examples.Inspection;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.LineFile;
 import io.streamwright.examples.Progress;
@@ -51,14 +52,19 @@ public final class FlightsJob extends Job {
         int workers = options.workers();
         Progress progress = options.progress(console);
         DataDirectory data = options.dataDirectory(console, "flights");
-        try (LogClient log = data.openLog("flights")) {
+        try (Inspection inspection = options.inspection(console);
+                LogClient log = data.openLog("flights")) {
             int partitions = options.createTopics(log, FlightsTopology.TOPICS);
             int lines;
             try (WatchedApp app = WatchedApp.start(
-                    FlightsTopology.topology(), data.settings(FlightsTopology.APPLICATION_ID, workers), progress)) {
+                    FlightsTopology.topology(),
+                    data.settings(FlightsTopology.APPLICATION_ID, workers),
+                    progress,
+                    inspection)) {
                 lines = file.copyTo(
                         log, FlightsTopology.LINES, line -> Flight.parse(line).origin());
                 app.finish("reading");
+                app.stayForInspection();
             }
             console.printLine(
                     "%s: %,d flights, %,d of them new",

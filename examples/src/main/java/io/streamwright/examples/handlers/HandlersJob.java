@@ -4,6 +4,8 @@ import io.streamwright.cli.launch.Launcher;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
+import io.streamwright.examples.InspectOptions;
+import io.streamwright.examples.Inspection;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.handlers.RecordingHandler.Handled;
 import io.streamwright.examples.handlers.TaskCalls.Counts;
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Injects an error of each category into a different task, and shows the effect on all tasks. */
@@ -32,7 +35,7 @@ import picocli.CommandLine.Option;
         header = "Injects an error of each category and shows how the tasks recover.",
         description = """
                 Six tasks count sensor readings on an in-memory log. Five of them get an error, each of another category,
-                and a transaction.error.handler records the default response. The last error showShutdown the application,
+                and a transaction.error.handler records the default response. The last error stops the application,
                 which is then restarted. The exit code is 1 unless every reading is counted once. See docs/errors.md.
                 """)
 public final class HandlersJob extends Job {
@@ -49,6 +52,9 @@ public final class HandlersJob extends Job {
             description = "The directory for local state (default: data/handlers in the project).")
     Optional<Path> data = Optional.empty();
 
+    @Mixin
+    InspectOptions inspect = new InspectOptions();
+
     public HandlersJob(Console console) {
         super(console);
     }
@@ -58,12 +64,13 @@ public final class HandlersJob extends Job {
         Launcher.quiet("transaction", "error");
         Path state = DataDirectory.create(data, console, "handlers").path().resolve("state");
         String address = "memory:handlers-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (Inspection inspection = new Inspection(inspect, console);
+                LogClient log = Logs.open(address, Map.of())) {
             for (String topic : CountTopology.TOPICS) {
                 log.topics().create(new TopicSpec(topic, CountTopology.TASKS, Map.of()));
             }
             try (Readings readings = new Readings(log)) {
-                return new Demonstration(CountTopology.settings(address, state), readings, console).run();
+                return new Demonstration(CountTopology.settings(address, state), readings, inspection, console).run();
             }
         }
     }
@@ -72,14 +79,16 @@ public final class HandlersJob extends Job {
     private static final class Demonstration {
         private final Properties settings;
         private final Readings readings;
+        private final Inspection inspection;
         private final Console console;
         private final FaultyLog log = new FaultyLog();
         private final TaskCalls calls = new TaskCalls(log);
         private final RecordingHandler handler = new RecordingHandler();
 
-        Demonstration(Properties settings, Readings readings, Console console) {
+        Demonstration(Properties settings, Readings readings, Inspection inspection, Console console) {
             this.settings = settings;
             this.readings = readings;
+            this.inspection = inspection;
             this.console = console;
         }
 
@@ -87,9 +96,17 @@ public final class HandlersJob extends Job {
             console.printLine(
                     "%d tasks count readings, each in a transaction of its own; task %s gets no error",
                     CountTopology.TASKS, CountTopology.task(HEALTHY_TASK));
-            try (StreamsApp app = newApp()) {
+            Fault missingAcl;
+            try (StreamsApp app = newApp(inspection.addTo(settings))) {
+                CountDownLatch failed = new CountDownLatch(1);
+                app.setStateListener((newState, oldState) -> {
+                    if (newState == State.ERROR) {
+                        failed.countDown();
+                    }
+                });
                 app.cleanUp();
                 app.start();
+                inspection.printUrl(app);
                 readings.write();
                 awaitCaughtUp(app);
                 for (InjectedError error : InjectedError.RECOVERABLE) {
@@ -98,13 +115,15 @@ public final class HandlersJob extends Job {
                 awaitCaughtUp(app);
                 console.printLine("");
                 console.printLine("all tasks recovered: %,d readings are counted", readings.countedOnce());
+                missingAcl = showShutdown(InjectedError.FATAL, app, failed);
+                inspection.awaitCtrlC();
             }
-            showShutdown(InjectedError.FATAL);
+            restart(missingAcl);
             return verify();
         }
 
-        private StreamsApp newApp() {
-            StreamsApp app = new StreamsApp(CountTopology.topology(), settings, log);
+        private StreamsApp newApp(Properties appSettings) {
+            StreamsApp app = new StreamsApp(CountTopology.topology(), appSettings, log);
             app.setTransactionErrorHandler(handler);
             return app;
         }
@@ -143,38 +162,32 @@ public final class HandlersJob extends Job {
                     .allMatch(task -> now.commits().get(task) > before.commits().get(task));
         }
 
-        /** Injects a fatal error, waits for the application to stop, then clears the fault and restarts it. */
-        private void showShutdown(InjectedError error) throws InterruptedException {
+        /** Injects a fatal error, waits for the application to stop, and returns the fault, which is still armed. */
+        private Fault showShutdown(InjectedError error, StreamsApp app, CountDownLatch failed)
+                throws InterruptedException {
             print(error);
             int handledBefore = handler.handledCount();
-            Fault fault;
-            try (StreamsApp app = newApp()) {
-                CountDownLatch ended = new CountDownLatch(1);
-                app.setStateListener((newState, oldState) -> {
-                    if (newState == State.ERROR) {
-                        ended.countDown();
-                    }
-                });
-                app.start();
-                awaitCaughtUp(app);
-                Counts before = calls.now();
-                fault = error.inject(log);
-                readings.write();
-                if (!ended.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                    throw new StreamsException("the application has not stopped in " + TIMEOUT.toSeconds() + " s");
-                }
-                print(handledBefore);
-                print(error, before, calls.now());
-                console.printLine(
-                        "   the application stopped: %s",
-                        app.failure().map(Throwable::getMessage).orElse("unknown cause"));
+            Counts before = calls.now();
+            Fault fault = error.inject(log);
+            readings.write();
+            if (!failed.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new StreamsException("the application has not stopped in " + TIMEOUT.toSeconds() + " s");
             }
+            print(handledBefore);
+            print(error, before, calls.now());
+            console.printLine(
+                    "   the application stopped: %s",
+                    app.failure().map(Throwable::getMessage).orElse("unknown cause"));
+            return fault;
+        }
+
+        private void restart(Fault fault) throws InterruptedException {
             console.printLine("");
             console.printLine(
                     "the ACL is restored, and the application restarts: %,d of %,d readings" + " are counted",
                     readings.countedOnce(), readings.written());
             fault.disarm();
-            try (StreamsApp app = newApp()) {
+            try (StreamsApp app = newApp(settings)) {
                 app.start();
                 awaitCaughtUp(app);
             }

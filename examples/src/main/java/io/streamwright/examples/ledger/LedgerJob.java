@@ -5,6 +5,7 @@ import io.streamwright.cli.launch.UsageException;
 import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
+import io.streamwright.examples.Inspection;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.Progress;
 import io.streamwright.examples.StopSignal;
@@ -14,6 +15,8 @@ import io.streamwright.runtime.AppProgress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,6 +44,9 @@ public final class LedgerJob extends Job {
     public static final int DEFAULT_ACCOUNTS = 1000;
     public static final int MAX_ACCOUNTS = 10_000_000;
 
+    /** Payments per second, slow enough that the run can be watched in the inspector. */
+    private static final long RATE_TO_WATCH = 1000;
+
     @Option(names = "--payments", paramLabel = "N", description = "The total number of payments (default: 100000).")
     @Between(max = 1_000_000_000)
     long total = 100_000;
@@ -52,9 +58,12 @@ public final class LedgerJob extends Job {
     @Option(names = "--seed", paramLabel = "S", description = "The random seed of the payments (default: 1).")
     long seed = 1;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Payments per second (default: unlimited).")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Payments per second (default: unlimited; 1000 with --inspect).")
     @Between(max = 100_000_000)
-    long rate = Pace.UNLIMITED;
+    Optional<Long> rate = Optional.empty();
 
     @Option(
             names = "--join",
@@ -71,38 +80,37 @@ public final class LedgerJob extends Job {
     @Override
     protected boolean run() throws IOException, InterruptedException {
         Payments payments = new Payments(seed, accounts);
-        int workers = options.workers();
         Progress progress = options.progress(console);
         if (join && !options.usesKafka()) {
             throw new UsageException("--join needs --bootstrap-server: an embedded log supports one instance");
         }
         DataDirectory data = options.dataDirectory(console, "ledger");
         try (StopSignal stop = StopSignal.ofProcess();
+                Inspection inspection = options.inspection(console);
                 LogClient log = data.openLog("ledger")) {
+            Supplier<WatchedApp> start = () -> WatchedApp.start(
+                    LedgerTopology.topology(),
+                    data.settings(LedgerTopology.APPLICATION_ID, options.workers()),
+                    progress,
+                    inspection);
             if (join) {
-                share(log, data, workers, progress, stop);
+                share(log, data, start, progress, stop);
                 console.printLine(STOPPED);
                 return true;
             }
             int partitions = options.createTopics(log, LedgerTopology.TOPICS);
-            try (PaymentWriter writer = PaymentWriter.open(log, payments, rate)) {
+            long pace = rate.orElse(inspection.isOn() ? RATE_TO_WATCH : Pace.UNLIMITED);
+            try (PaymentWriter writer = PaymentWriter.open(log, payments, pace)) {
                 console.printLine(
                         "processing payments between %,d accounts, %,d of %,d written before, with %d workers",
-                        payments.accounts(), Math.max(0, writer.written() - payments.openings()), total, workers);
-                long start = System.nanoTime();
-                AppProgress last = process(writer, payments.openings() + total, data, workers, progress, stop);
-                if (stop.hasFired()) {
+                        payments.accounts(),
+                        Math.max(0, writer.written() - payments.openings()),
+                        total,
+                        options.workers());
+                if (!process(writer, start, stop)) {
                     console.printLine(STOPPED);
                     return true;
                 }
-                double seconds = (System.nanoTime() - start) / 1e9;
-                console.printLine(
-                        "%,d records in %.1f s%s, %,d transactions, %,d aborted",
-                        last.records(),
-                        seconds,
-                        Progress.rate(last.records(), "records", seconds),
-                        last.transactions(),
-                        last.aborts());
             }
             console.printLine(
                     "topics: %s (%d partitions each) in %s",
@@ -112,38 +120,49 @@ public final class LedgerJob extends Job {
     }
 
     /** Processes payments produced by another instance until the stop signal fires. */
-    private static void share(LogClient log, DataDirectory data, long workers, Progress progress, StopSignal stop)
+    private static void share(
+            LogClient log, DataDirectory data, Supplier<WatchedApp> start, Progress progress, StopSignal stop)
             throws InterruptedException {
         if (!log.topics().names().containsAll(LedgerTopology.TOPICS)) {
             throw new UsageException(
                     "there is no ledger on " + data.logAddress() + " yet: start one without --join first");
         }
-        try (WatchedApp app = start(data, workers, progress)) {
+        try (WatchedApp app = start.get()) {
             while (!stop.await(progress.interval())) {
                 app.updateProgress("sharing");
             }
         }
     }
 
-    private static WatchedApp start(DataDirectory data, long workers, Progress progress) {
-        return WatchedApp.start(
-                LedgerTopology.topology(), data.settings(LedgerTopology.APPLICATION_ID, workers), progress);
-    }
-
-    /** Produces all payments and waits until they are processed or the stop signal fires. */
-    private static AppProgress process(
-            PaymentWriter writer, long total, DataDirectory data, long workers, Progress progress, StopSignal stop)
+    /** Produces all payments and waits until they are processed; returns false if the stop signal fires first. */
+    private boolean process(PaymentWriter writer, Supplier<WatchedApp> start, StopSignal stop)
             throws InterruptedException {
-        try (WatchedApp app = start(data, workers, progress)) {
+        long startNanos = System.nanoTime();
+        double seconds;
+        AppProgress last;
+        try (WatchedApp app = start.get()) {
             // Accounts are opened before they pay, or their first payments would be rejected.
             if (writer.written() < writer.openings()) {
                 write(writer, writer.openings(), "opening accounts", app, stop);
                 app.finish("opening accounts", stop::hasFired);
             }
-            write(writer, total, "writing", app, stop);
+            write(writer, writer.openings() + total, "writing", app, stop);
             app.finish(activity("processing", writer.written()), stop::hasFired);
-            return app.last();
+            if (stop.hasFired()) {
+                return false;
+            }
+            seconds = (System.nanoTime() - startNanos) / 1e9;
+            last = app.last();
+            app.stayForInspection();
         }
+        console.printLine(
+                "%,d records in %.1f s%s, %,d transactions, %,d aborted",
+                last.records(),
+                seconds,
+                Progress.rate(last.records(), "records", seconds),
+                last.transactions(),
+                last.aborts());
+        return true;
     }
 
     private static void write(PaymentWriter writer, long total, String what, WatchedApp app, StopSignal stop)

@@ -5,6 +5,7 @@ import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.CsvFileOption;
 import io.streamwright.examples.DataDirectory;
+import io.streamwright.examples.Inspection;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.LineFile;
 import io.streamwright.examples.Progress;
@@ -64,16 +65,21 @@ public final class QuakesJob extends Job {
         int workers = options.workers();
         Progress progress = options.progress(console);
         DataDirectory data = options.dataDirectory(console, "quakes");
-        try (LogClient log = data.openLog("quakes")) {
+        try (Inspection inspection = options.inspection(console);
+                LogClient log = data.openLog("quakes")) {
             int partitions = options.createTopics(log, QuakesTopology.TOPICS);
             int lines;
             try (WatchedApp app = WatchedApp.start(
-                    QuakesTopology.topology(), data.settings(QuakesTopology.APPLICATION_ID, workers), progress)) {
+                    QuakesTopology.topology(),
+                    data.settings(QuakesTopology.APPLICATION_ID, workers),
+                    progress,
+                    inspection)) {
                 lines = file.copyTo(
                         log,
                         QuakesTopology.LINES,
                         line -> Quake.parse(line).orElseThrow().region());
                 app.finish("reading");
+                app.stayForInspection();
             }
             console.printLine(
                     "%s: %,d quakes, %,d of them new", file.path(), file.lines().size(), lines);

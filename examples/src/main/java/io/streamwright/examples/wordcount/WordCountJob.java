@@ -4,6 +4,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
+import io.streamwright.examples.Inspection;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.Progress;
 import io.streamwright.examples.StopSignal;
@@ -51,15 +52,16 @@ public final class WordCountJob extends Job {
         int workers = options.workers();
         Progress progress = options.progress(console);
         DataDirectory data = options.dataDirectory(console, "word-count");
-        try (LogClient log = data.openLog("word-count")) {
+        try (Inspection inspection = options.inspection(console);
+                LogClient log = data.openLog("word-count")) {
             int partitions = options.createTopics(log, WordCountTopology.TOPICS);
             if (follow) {
-                follow(log, files, data, progress);
+                follow(log, files, data, progress, inspection);
                 return true;
             }
             console.printLine("counting the words of %s with %d workers", describe(files), workers);
             long wordsBefore = WordCounts.read(log, WordCountTopology.COUNTS).total();
-            Run run = count(log, files, settings(data, workers), progress);
+            Run run = count(log, files, settings(data, workers), progress, inspection);
             WordCounts counts = WordCounts.read(log, WordCountTopology.COUNTS);
             report(run, counts, wordsBefore, files);
             console.printLine(
@@ -79,13 +81,14 @@ public final class WordCountJob extends Job {
         return files.stream().mapToLong(file -> file.toFile().length()).sum();
     }
 
-    private void follow(LogClient log, List<Path> files, DataDirectory data, Progress progress)
+    private void follow(LogClient log, List<Path> files, DataDirectory data, Progress progress, Inspection inspection)
             throws IOException, InterruptedException {
         try (StopSignal stop = StopSignal.ofProcess();
                 WatchedApp app = WatchedApp.start(
                         WordCountTopology.topology(),
                         data.settings(WordCountTopology.APPLICATION_ID, options.workers()),
-                        progress)) {
+                        progress,
+                        inspection)) {
             load(log, files, app);
             console.printLine("counting topic 'lines' into 'counts' at %s, until stopped", data.logAddress());
             while (!stop.await(progress.interval())) {
@@ -101,13 +104,15 @@ public final class WordCountJob extends Job {
         return settings;
     }
 
-    private Run count(LogClient log, List<Path> files, Properties settings, Progress progress)
+    private Run count(LogClient log, List<Path> files, Properties settings, Progress progress, Inspection inspection)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
-        try (WatchedApp app = WatchedApp.start(WordCountTopology.topology(), settings, progress)) {
+        try (WatchedApp app = WatchedApp.start(WordCountTopology.topology(), settings, progress, inspection)) {
             long lines = load(log, files, app);
             app.finish("counting");
-            return new Run(lines, (System.nanoTime() - start) / 1e9, app.last());
+            Run run = new Run(lines, (System.nanoTime() - start) / 1e9, app.last());
+            app.stayForInspection();
+            return run;
         }
     }
 
