@@ -1,6 +1,7 @@
 package io.streamwright.log.embedded;
 
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogGauge;
 import io.streamwright.log.TransactionListing;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
@@ -12,10 +13,12 @@ import io.streamwright.log.embedded.execution.OpenTransactionalId;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 import io.streamwright.log.embedded.socket.ServedLog;
+import io.streamwright.log.embedded.storage.DiskUsage;
 import io.streamwright.log.embedded.storage.RocksLogStorage;
 import io.streamwright.loop.Clock;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.KafkaException;
@@ -28,12 +31,17 @@ import org.slf4j.LoggerFactory;
  * An embedded log whose directory this process has open, with the operations needed to serve other processes.
  * Thread-safe.
  */
-record DirectoryLog(EmbeddedLog log) implements ServedLog {
+record DirectoryLog(EmbeddedLog log, List<LogGauge> gauges) implements ServedLog {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLog.class);
+
+    DirectoryLog(EmbeddedLog log) {
+        this(log, List.of());
+    }
 
     static DirectoryLog open(Path directory, EmbeddedLogSettings settings) {
         DirectoryLog opened = new DirectoryLog(
-                EmbeddedLog.start(RocksLogStorage.open(directory, settings.flush()), settings, Clock.system()));
+                EmbeddedLog.start(RocksLogStorage.open(directory, settings.flush()), settings, Clock.system()),
+                new DiskUsage(directory).gauges());
         try {
             opened.abortOpenTransactions();
         } catch (KafkaException failure) {
@@ -61,7 +69,7 @@ record DirectoryLog(EmbeddedLog log) implements ServedLog {
 
     @Override
     public LogClient client(Runnable onClose) {
-        return new EmbeddedLogClient(log, onClose);
+        return new EmbeddedLogClient(log, onClose, gauges);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.streamwright.log.embedded;
 
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogGauge;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
@@ -14,6 +15,7 @@ import io.streamwright.log.embedded.execution.OpenTransactionalId;
 import io.streamwright.log.embedded.group.GroupMember;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.read.CommittedReader;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 
@@ -21,10 +23,16 @@ import org.apache.kafka.common.errors.InvalidGroupIdException;
 final class EmbeddedLogClient implements LogClient {
     private final EmbeddedLog log;
     private final Runnable release;
+    private final List<LogGauge> gauges;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Creates a client that runs {@code release} once when closed. */
     EmbeddedLogClient(EmbeddedLog log, Runnable release) {
+        this(log, release, List.of());
+    }
+
+    EmbeddedLogClient(EmbeddedLog log, Runnable release, List<LogGauge> gauges) {
+        this.gauges = gauges;
         this.log = log;
         this.release = release;
     }
@@ -65,6 +73,11 @@ final class EmbeddedLogClient implements LogClient {
                 EmbeddedLog.REPLY_TIMEOUT,
                 reply -> new JoinGroup(groupId, reply));
         return new EmbeddedMembership(log, groupId, member.memberId(), member.generation());
+    }
+
+    @Override
+    public List<LogGauge> gauges() {
+        return gauges;
     }
 
     private void checkOpen() {

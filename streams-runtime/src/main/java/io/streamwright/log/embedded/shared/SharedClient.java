@@ -90,10 +90,7 @@ final class SharedClient implements LogClient {
 
     @Override
     public List<LogGauge> gauges() {
-        DiskUsage disk = new DiskUsage(directory);
-        return List.of(
-                new LogGauge("disk-used-bytes", "The size of the embedded log's files", disk::usedBytes),
-                new LogGauge("disk-free-bytes", "The free space on the embedded log's file system", disk::freeBytes));
+        return new DiskUsage(directory).gauges();
     }
 
     private void checkOpen() {
