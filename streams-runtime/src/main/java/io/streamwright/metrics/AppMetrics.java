@@ -1,15 +1,16 @@
 package io.streamwright.metrics;
 
 import io.streamwright.StreamsMetrics;
+import io.streamwright.processor.TaskId;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
-import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.common.metrics.KafkaMetricsContext;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
@@ -17,7 +18,6 @@ import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.metrics.Sensor;
 import org.apache.kafka.common.metrics.stats.Avg;
 import org.apache.kafka.common.metrics.stats.CumulativeCount;
-import org.apache.kafka.common.metrics.stats.CumulativeSum;
 import org.apache.kafka.common.metrics.stats.Max;
 import org.apache.kafka.common.metrics.stats.Rate;
 import org.apache.kafka.common.metrics.stats.WindowedCount;
@@ -27,10 +27,12 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
     /** The prefix that reporters add to names. Matches Kafka Streams, so that dashboards keep working. */
     private static final String NAMESPACE = "kafka.streams";
 
-    private static final String CLIENT_GROUP = "stream-metrics";
-
     private final String clientId;
     private final Metrics registry;
+    private final Map<String, WorkerMeter> workers = new ConcurrentHashMap<>();
+
+    // Volatile: set by the thread that starts the application.
+    private volatile Map<MetricName, ? extends Metric> clientMetrics = Map.of();
 
     /**
      * Creates a registry.
@@ -47,24 +49,43 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
         }
     }
 
-    /** Adds an instance-level gauge, which calls the supplier on each read. */
-    public <T> void addClientGauge(String name, String description, Supplier<T> value) {
-        Gauge<T> gauge = (config, now) -> value.get();
-        registry.addMetric(registry.metricName(name, CLIENT_GROUP, description, Map.of("client-id", clientId)), gauge);
+    /** Returns a new group with the tag {@code client-id}. */
+    public MetricGroup instanceGroup(String group) {
+        return new MetricGroup(registry, group, Map.of("client-id", clientId));
     }
 
-    /** Adds or replaces a gauge, which calls the supplier on each read. */
-    <T> MetricName addGauge(
-            String name, String group, String description, Map<String, String> tags, Supplier<T> value) {
-        MetricName metric = registry.metricName(name, group, description, tags);
-        Gauge<T> gauge = (config, now) -> value.get();
-        registry.removeMetric(metric);
-        registry.addMetric(metric, gauge);
-        return metric;
+    /** Returns a new group with the tag {@code thread-id}. */
+    public MetricGroup threadGroup(String group, String thread) {
+        return new MetricGroup(registry, group, Map.of("thread-id", thread));
     }
 
-    void remove(MetricName metric) {
-        registry.removeMetric(metric);
+    /** Returns a new group for a task that no worker runs. */
+    public MetricGroup taskGroup(String thread, TaskId task) {
+        return threadGroup("stream-thread-metrics", thread).detached("stream-task-metrics", "task-id", task.toString());
+    }
+
+    /** Returns the meter of a worker, which keeps its totals when the test driver restarts that worker. */
+    public WorkerMeter worker(String thread, UUID process) {
+        return workers.computeIfAbsent(
+                thread, any -> new WorkerMeter(threadGroup("stream-thread-metrics", thread), process.toString()));
+    }
+
+    /** Removes the metrics of a worker that was removed from a running application. */
+    public void removeWorker(String thread) {
+        WorkerMeter removed = workers.remove(thread);
+        if (removed != null) {
+            removed.close();
+        }
+    }
+
+    /** Adds a live view of the metrics of Kafka's clients to {@link #withClients}. The clients have their own reporters. */
+    public void includeClients(Map<MetricName, ? extends Metric> metrics) {
+        clientMetrics = metrics;
+    }
+
+    /** Returns a live, unmodifiable view of this registry and those of Kafka's clients. */
+    public Map<MetricName, Metric> withClients() {
+        return new MergedMetrics(() -> List.of(registry.metrics(), clientMetrics));
     }
 
     @Override
@@ -162,20 +183,6 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
     @Override
     public void removeSensor(Sensor sensor) {
         registry.removeSensor(sensor.name());
-    }
-
-    /** Returns the sensor for the metrics {@code <what>-rate} and {@code <what>-total}, adding it if necessary. */
-    Sensor addEvents(String what, String group, Map<String, String> tags, Sensor... parents) {
-        Sensor sensor = registry.sensor(group + tags + what, Sensor.RecordingLevel.INFO, parents);
-        if (!sensor.hasMetrics()) {
-            sensor.add(
-                    registry.metricName(what + "-rate", group, "The number of " + what + " events per second", tags),
-                    new Rate());
-            sensor.add(
-                    registry.metricName(what + "-total", group, "The total number of " + what + " events", tags),
-                    new CumulativeSum());
-        }
-        return sensor;
     }
 
     /** Closes the registry and its reporters. */

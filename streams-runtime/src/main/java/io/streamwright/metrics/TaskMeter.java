@@ -3,135 +3,151 @@ package io.streamwright.metrics;
 import io.streamwright.WaitingWindows;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.processor.TaskId;
-import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import org.apache.kafka.common.MetricName;
-import org.apache.kafka.common.metrics.Sensor;
 
-/**
- * Publishes a task's counters as task-level and thread-level metrics. Confined to the stream thread that runs the task.
- */
-public final class TaskMeter {
-    private static final String TASK_GROUP = "stream-task-metrics";
-    private static final String THREAD_GROUP = "stream-thread-metrics";
-    private static final String NODE_GROUP = "stream-processor-node-metrics";
+/** Publishes what a stream thread observes of one of its tasks. Confined to that thread. */
+public final class TaskMeter implements AutoCloseable {
+    private final WorkerMeter worker;
+    private final MetricGroup task;
+    private final Samples processNanos = new Samples();
+    private final Samples commitMs = new Samples();
+    private final Map<DropSite, AtomicLong> drops = new HashMap<>();
 
-    private final AppMetrics metrics;
-    private final List<Sensor> sensors = new ArrayList<>();
-    private final List<MetricName> gauges = new ArrayList<>();
-    private final Map<String, String> tags;
-    private final Sensor processed;
-    private final Sensor dropped;
-    private final Sensor commits;
-    private final Sensor aborts;
-    private final Map<ErrorCategory, Sensor> errors = new EnumMap<>(ErrorCategory.class);
-    private final Map<DropSite, Sensor> dropSensors = new HashMap<>();
-    private final Map<DropSite, Long> reportedDrops = new HashMap<>();
-    private TaskCounters reported = TaskCounters.NONE;
+    private TaskWork work = TaskWork.NONE;
+    private long allProcessNanos;
     // Volatile: gauges are read by any thread.
-    private volatile Optional<WaitingWindows> waiting = Optional.empty();
-    private volatile int openIterators;
+    private volatile TaskReading reading = TaskReading.NONE;
 
-    /**
-     * Registers the metrics of a task.
-     *
-     * @param thread the name of its stream thread, for the {@code thread-id} tag
-     */
-    public TaskMeter(AppMetrics metrics, TaskId task, String thread) {
-        this.metrics = metrics;
-        this.tags = Map.of("thread-id", thread, "task-id", task.toString());
-        Map<String, String> threadTags = Map.of("thread-id", thread);
-        this.processed = sensor("process", metrics.addEvents("process", THREAD_GROUP, threadTags));
-        this.dropped = sensor("dropped-records");
-        this.commits = sensor("commit", metrics.addEvents("commit", THREAD_GROUP, threadTags));
-        this.aborts = sensor("abort", metrics.addEvents("abort", THREAD_GROUP, threadTags));
+    /** Registers the metrics of a task that the worker has just created. */
+    public TaskMeter(WorkerMeter worker, TaskId id) {
+        this.worker = worker;
+        this.task = worker.taskCreated(id.toString());
+        publishWork();
+        publishTransactions();
+        publishTime();
+        task.gauge(
+                "open-iterators", "The number of open iterators on the stores", () -> (long) reading.openIterators());
+    }
+
+    private void publishWork() {
+        task.totalAndRate("process", "records processed", () -> counters().processed());
+        task.totalAndRate("dropped-records", "records dropped", () -> counters().dropped());
+        task.avgAndMax("process-latency", "processing time per record in ns", processNanos);
+        task.ratio(
+                "active-process-ratio",
+                "This task's share of its thread's processing time",
+                () -> allProcessNanos,
+                worker::processNanos);
+    }
+
+    private void publishTransactions() {
+        task.totalAndRate("commit", "transactions committed", () -> counters().commits());
+        task.totalAndRate("abort", "transactions aborted", () -> counters().aborts());
+        task.avgAndMax("commit-latency", "duration of a commit in ms", commitMs);
         for (ErrorCategory category : ErrorCategory.values()) {
-            String what = "error-" + category.name().toLowerCase(Locale.ROOT).replace('_', '-');
-            errors.put(category, sensor(what));
+            String name = category.name().toLowerCase(Locale.ROOT).replace('_', '-');
+            task.totalAndRate(
+                    "error-" + name,
+                    name + " transaction errors",
+                    () -> counters().errorsOf(category));
         }
-        gauges.add(
-                metrics.addGauge("open-iterators", TASK_GROUP, "The number of open iterators on the stores", tags, () ->
-                        (long) openIterators));
-        gauge(
+    }
+
+    private void publishTime() {
+        task.value("stream-time", "The stream time in ms since the epoch", () -> time(reading.streamTimeMs()));
+        task.value(
+                "watermark",
+                "The event time up to which all upstream tasks have written the input, in ms since the epoch",
+                () -> time(reading.watermarkMs()));
+        waiting(
                 "waiting-windows",
                 "The number of windows waiting for stream time",
                 windows -> (long) windows.count(),
                 0L);
-        gauge("waiting-windows-oldest-end", "The earliest end of a waiting window", WaitingWindows::oldestEndMs, -1L);
-        gauge(
+        waiting("waiting-windows-oldest-end", "The earliest end of a waiting window", WaitingWindows::oldestEndMs, -1L);
+        waiting(
                 "waiting-windows-stream-time",
                 "The stream time of the task with waiting windows",
                 WaitingWindows::streamTimeMs,
                 -1L);
-        gauge(
+        waiting(
                 "waiting-windows-slowest-input",
                 "The input partition that is the farthest behind",
                 windows -> windows.slowestInput().toString(),
                 "");
     }
 
-    private <T> void gauge(String name, String description, Function<WaitingWindows, T> value, T otherwise) {
-        gauges.add(metrics.addGauge(
-                name, TASK_GROUP, description, tags, () -> waiting.map(value).orElse(otherwise)));
+    private static double time(long epochMs) {
+        return epochMs < 0 ? Double.NaN : (double) epochMs;
     }
 
-    private Sensor sensor(String what, Sensor... parents) {
-        Sensor sensor = metrics.addEvents(what, TASK_GROUP, tags, parents);
-        sensors.add(sensor);
-        return sensor;
+    private <T> void waiting(String name, String description, Function<WaitingWindows, T> value, T otherwise) {
+        task.gauge(name, description, () -> reading.waiting().map(value).orElse(otherwise));
     }
 
-    /** Records the increase of the counters since the last report. */
-    public void report(TaskCounters counted) {
-        if (counted.equals(reported)) {
-            return;
+    private TaskCounters counters() {
+        return reading.counters();
+    }
+
+    /** Returns the task's group, for the metrics of its components. */
+    public MetricGroup group() {
+        return task;
+    }
+
+    /**
+     * Records a turn that has just ended.
+     *
+     * @param start from {@link WorkerMeter#now}
+     * @param total the task's work including this turn
+     */
+    public void ran(long start, TaskWork total) {
+        long nanos = worker.ran(worker.now() - start, total.minus(work));
+        if (nanos > 0) {
+            allProcessNanos += nanos;
+            processNanos.record((double) nanos / (total.records() - work.records()));
         }
-        record(processed, counted.processed() - reported.processed());
-        record(dropped, counted.dropped() - reported.dropped());
-        record(commits, counted.commits() - reported.commits());
-        record(aborts, counted.aborts() - reported.aborts());
-        errors.forEach((category, sensor) -> record(sensor, counted.errorsOf(category) - reported.errorsOf(category)));
-        reported = counted;
+        work = total;
     }
 
-    /** Updates the gauges for windows waiting on event time and for open store iterators. */
-    public void report(Optional<WaitingWindows> waitingNow, int openIteratorsNow) {
-        waiting = waitingNow;
-        openIterators = openIteratorsNow;
-    }
-
-    /** Records the increase in dropped records since the last report. */
-    public void reportDrops(Map<DropSite, Long> drops) {
-        drops.forEach((site, count) -> record(
-                dropSensors.computeIfAbsent(site, this::dropSensor), count - reportedDrops.getOrDefault(site, 0L)));
-        reportedDrops.putAll(drops);
-    }
-
-    private Sensor dropSensor(DropSite site) {
-        Map<String, String> siteTags = new TreeMap<>(tags);
-        siteTags.put("processor-node-id", site.node());
-        siteTags.put("reason", site.reason());
-        Sensor sensor = metrics.addEvents("operator-drops", NODE_GROUP, siteTags);
-        sensors.add(sensor);
-        return sensor;
-    }
-
-    private static void record(Sensor sensor, long events) {
-        if (events > 0) {
-            sensor.record((double) events);
+    /**
+     * Updates the published values.
+     *
+     * @param dropped the number of records that each operator has dropped
+     */
+    public void report(TaskReading now, Map<DropSite, Long> dropped) {
+        TaskReading before = reading;
+        reading = now;
+        long commits = now.counters().commits() - before.counters().commits();
+        if (commits > 0) {
+            double latencyMs = (double) (now.commitMs() - before.commitMs()) / commits;
+            commitMs.record(latencyMs);
+            worker.committed(commits, latencyMs);
         }
+        worker.aborted(now.counters().aborts() - before.counters().aborts());
+        if (now.isRestoring() != before.isRestoring()) {
+            worker.restoringTasksChanged(now.isRestoring() ? 1 : -1);
+        }
+        dropped.forEach(
+                (site, count) -> drops.computeIfAbsent(site, this::publishDrops).set(count));
+        task.tick();
+    }
+
+    private AtomicLong publishDrops(DropSite site) {
+        var count = new AtomicLong();
+        task.child("stream-processor-node-metrics", "processor-node-id", site.node(), "reason", site.reason())
+                .totalAndRate("operator-drops", "records that the operator dropped", count::get);
+        return count;
     }
 
     /** Removes the metrics of the task. */
+    @Override
     public void close() {
-        sensors.forEach(metrics::removeSensor);
-        gauges.forEach(metrics::remove);
+        worker.restoringTasksChanged(reading.isRestoring() ? -1 : 0);
+        worker.taskClosed();
+        task.close();
     }
 }

@@ -1,14 +1,13 @@
 package io.streamwright.metrics;
 
 import io.streamwright.loop.Clock;
-import java.util.function.Supplier;
 
 /**
  * Accounts for the time and work of a stream thread. Durations come from the system's clock, also in tests.
  *
  * <p>Confined to the stream thread.
  */
-public final class WorkerMeter implements AutoCloseable {
+public final class WorkerMeter {
     private static final double NANOS_PER_MS = 1e6;
 
     private final MetricGroup thread;
@@ -19,6 +18,8 @@ public final class WorkerMeter implements AutoCloseable {
     private final Samples punctuateMs = new Samples();
     private final Samples commitMs = new Samples();
 
+    // Volatile: gauges are read by any thread.
+    private volatile State state = State.STARTING;
     private long polls;
     private long records;
     private long punctuations;
@@ -35,13 +36,13 @@ public final class WorkerMeter implements AutoCloseable {
     private long commitNanos;
     private long restoreNanos;
 
-    WorkerMeter(MetricGroup thread, String processId, Supplier<State> state) {
+    WorkerMeter(MetricGroup thread, String processId) {
         this.thread = thread;
         long startMs = Clock.system().nowMs();
         thread.gauge("thread-start-time", "When the thread started, in ms since the epoch", () -> startMs);
-        thread.gauge("state", "The state of the thread", () -> state.get().name());
+        thread.gauge("state", "The state of the thread", () -> state.name());
         thread.child("stream-thread-metrics", "process-id", processId)
-                .gauge("thread-state", "The state of the thread as a number", () -> state.get().number);
+                .gauge("thread-state", "The state of the thread as a number", () -> state.number);
         publishWork();
         publishTimes();
         publishRestores(thread.child("stream-state-updater-metrics"));
@@ -152,14 +153,16 @@ public final class WorkerMeter implements AutoCloseable {
         tasksClosed++;
     }
 
-    /** Runs the periodic work of the thread's own metrics if it is due. */
-    public void tick() {
+    /** Publishes the thread's state, and runs the periodic work of its own metrics if it is due. */
+    public void report(State now) {
+        if (state != now) {
+            state = now;
+        }
         thread.tick();
     }
 
     /** Removes the thread's own metrics. */
-    @Override
-    public void close() {
+    void close() {
         thread.close();
     }
 

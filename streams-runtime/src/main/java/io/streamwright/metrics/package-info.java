@@ -1,7 +1,7 @@
 /**
  * Internal: application and task metrics, built on the kafka-clients registry.
  *
- * <p>Workers update them once per batch of work, and any thread may read them. May use the public packages and {@code
+ * <p>Components count in plain fields and time a sample of their work; any thread may read the metrics. May use the public packages and {@code
  * loop}.
  */
 @NullMarked

@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.LoopThread;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.runtime.reading.FollowerRetries;
 import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.store.changelog.ChangelogFollower;
@@ -40,6 +41,7 @@ final class GlobalLoop implements AutoCloseable {
     private final RestoreTracker tracker;
     private final FollowerRetries retries;
     private final ChangelogFollower follower;
+    private final MetricGroup metrics;
     private boolean ready;
     private boolean workersStarted;
 
@@ -68,6 +70,8 @@ final class GlobalLoop implements AutoCloseable {
         this.retries = new FollowerRetries(() -> "global topics " + topics, settings.errors(), services.supervisor());
         this.follower = new ChangelogFollower(
                 log, services.settings().applicationId(), ChangelogFollower.Role.GLOBAL, tracker, services.clock());
+        this.metrics = services.metrics().taskGroup(name, TaskEnvironment.GLOBAL);
+        task.publishMetrics(metrics);
         services.localTasks().opened(task);
         services.supervisor().addInitialThread(name);
     }
@@ -107,6 +111,7 @@ final class GlobalLoop implements AutoCloseable {
      */
     boolean step(long nowMs) {
         boolean worked = retries.attempt(this::follow, nowMs, settings.pollMs());
+        metrics.tick();
         String phase = ready ? FOLLOWING : "RESTORING";
         services.board().publish(TaskEnvironment.GLOBAL, task.status(retries.isStopped() ? "FAILED" : phase));
         return worked;

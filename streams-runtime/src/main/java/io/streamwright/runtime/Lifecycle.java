@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ final class Lifecycle implements Supervisor {
 
     private final String applicationId;
     private final StatusBoard board;
+    private final AtomicLong uncaught = new AtomicLong();
     private final Cleanup cleanup;
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Queue<Change> changes = new ArrayDeque<>();
@@ -174,6 +176,7 @@ final class Lifecycle implements Supervisor {
 
     @Override
     public boolean shouldRetry(RuntimeException cause) {
+        uncaught.incrementAndGet();
         StreamThreadExceptionResponse response = callHandler(cause);
         board.errors().uncaught(cause, response);
         if (response == StreamThreadExceptionResponse.REPLACE_THREAD) {
@@ -185,6 +188,11 @@ final class Lifecycle implements Supervisor {
             forwardGroupShutdown();
         }
         return false;
+    }
+
+    /** Returns how often the uncaught exception handler, or its default, has been asked. */
+    long uncaughtCount() {
+        return uncaught.get();
     }
 
     private StreamThreadExceptionResponse callHandler(RuntimeException cause) {

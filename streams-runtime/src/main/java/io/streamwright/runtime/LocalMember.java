@@ -28,13 +28,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 
 /**
  * Supplies what a rebalance needs from this instance (its input topics, the changelog offsets of its local state and
@@ -109,9 +107,8 @@ final class LocalMember implements RebalanceParticipant.Member {
     }
 
     RebalanceParticipant createParticipant() {
-        Uuid process = Uuid.randomUuid();
         var instance = new Instance(
-                new UUID(process.getMostSignificantBits(), process.getLeastSignificantBits()),
+                settings.identity().process(),
                 settings.workers().count(),
                 config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG),
                 rack(),

@@ -6,9 +6,11 @@ import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.BlockingCalls;
+import io.streamwright.loop.LastSteps;
 import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.LayoutTracker;
@@ -20,10 +22,12 @@ import io.streamwright.runtime.standby.Standbys;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.runtime.topics.TopicWatcher;
 import io.streamwright.store.rocksdb.DiskSpaceWait;
+import io.streamwright.task.StandbyTask;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.RetryPolicy;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -119,12 +123,18 @@ final class RunningApp {
                                 config.getLong(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG),
                                 settings.workers().errors(),
                                 services.clock()),
-                        id -> engine.createStandby(layout.task(id)),
+                        id -> openStandby(engine, layout.task(id)),
                         member.localState(),
                         services.restoreReports().standbys(),
                         services.localTasks(),
                         participant::standbyCaughtUp,
                         services.supervisor()));
+        services.metrics()
+                .threadGroup("stream-state-updater-metrics", standbys.name())
+                .value(
+                        "standby-updating-tasks",
+                        "The number of open standby tasks",
+                        () -> services.localTasks().assignedStandbys().size());
         this.workers = new WorkerPool(engine, layout, standbys, membership);
 
         member.abandoned().start(threadName("cleaner"));
@@ -185,6 +195,17 @@ final class RunningApp {
         });
     }
 
+    private StandbyTask openStandby(Engine tasks, TaskSpec spec) {
+        StandbyTask task = tasks.createStandby(spec);
+        try {
+            task.publishMetrics(services.metrics().taskGroup(threadName("standby"), spec.id()));
+            return task;
+        } catch (Throwable e) { // from a metrics reporter; the task has already locked its directory
+            Optional.ofNullable(LastSteps.take(List.of(task::close), null)).ifPresent(e::addSuppressed);
+            throw e;
+        }
+    }
+
     private LayoutTracker trackLayout(StreamsConfig config) {
         Blueprint topology = services.topology();
         String applicationId = services.settings().applicationId();
@@ -232,8 +253,9 @@ final class RunningApp {
     }
 
     Set<ThreadMetadata> threads(MetadataQueries metadata) {
-        Set<ThreadMetadata> threads = new HashSet<>(metadata.workers(workers.assignment(), log.topics()));
-        metadata.standbyThread(standbys.name()).ifPresent(threads::add);
+        String clientId = services.settings().identity().clientId();
+        Set<ThreadMetadata> threads = new HashSet<>(metadata.workers(workers.assignment(), log.topics(), clientId));
+        metadata.standbyThread(standbys.name(), clientId).ifPresent(threads::add);
         return threads;
     }
 

@@ -4,7 +4,6 @@ import io.streamwright.AutoOffsetReset;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.loop.Jitter;
-import io.streamwright.metrics.AppMetrics;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.time.TimeSettings;
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RuntimeSettings(
         String applicationId,
+        InstanceIdentity identity,
         String logAddress,
         Map<String, Object> configs,
         Path stateDirectory,
@@ -58,6 +58,7 @@ record RuntimeSettings(
     RuntimeSettings with(TransactionErrorHandler handler) {
         return new RuntimeSettings(
                 applicationId,
+                identity,
                 logAddress,
                 configs,
                 stateDirectory,
@@ -68,16 +69,13 @@ record RuntimeSettings(
                 task);
     }
 
-    AppMetrics metrics(StreamsConfig config) {
-        return new AppMetrics(workers.namePrefix(), config.metricConfig(), config.metricsReporters());
-    }
-
     static RuntimeSettings of(StreamsConfig config, ErrorTimeline errors) {
         String applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         String clientId = config.getString(StreamsConfig.CLIENT_ID_CONFIG);
         int workers = config.getInt(StreamsConfig.NUM_STREAM_THREADS_CONFIG);
         return new RuntimeSettings(
                 applicationId,
+                InstanceIdentity.create(config),
                 config.bootstrapServers(),
                 config.originals(),
                 config.stateDirectory().resolve(applicationId),

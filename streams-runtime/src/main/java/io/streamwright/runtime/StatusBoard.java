@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * What an instance's threads publish about their progress: the status of each local task, the log's offsets and errors.
@@ -82,6 +84,27 @@ final class StatusBoard {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns the input offsets that a task has yet to process; NaN until that is known for all its partitions. */
+    double lag(TaskId task) {
+        TaskStatus status;
+        lock.lock();
+        try {
+            status = statuses.get(task);
+        } finally {
+            lock.unlock();
+        }
+        if (status == null || status.positions().isEmpty()) {
+            return Double.NaN;
+        }
+        LogOffsets ends = offsets();
+        double sum = 0;
+        for (Map.Entry<TopicPartition, Long> consumed : status.positions().entrySet()) {
+            OptionalLong lag = ends.lag(consumed.getKey(), consumed.getValue());
+            sum += lag.isPresent() ? (double) lag.getAsLong() : Double.NaN;
+        }
+        return sum;
     }
 
     /** Removes the status of a task that left its worker, keeping its counters in the totals. */

@@ -84,6 +84,7 @@ public final class SteppedApp {
         ErrorRules errors = given.workers().errors();
         return new RuntimeSettings(
                 given.applicationId(),
+                given.identity(),
                 given.logAddress(),
                 given.configs(),
                 stateDirectory,

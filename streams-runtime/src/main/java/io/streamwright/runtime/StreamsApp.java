@@ -19,6 +19,7 @@ import io.streamwright.topology.Blueprint;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -148,13 +149,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         this.lifecycle = new Lifecycle(settings.applicationId(), board, cleanup);
         TopologyCheck.check(blueprint, settings);
         TopologyCheck.checkNames(topology, this.config);
-        this.metrics = settings.metrics(config);
+        var vitals = new InstanceMetrics.Vitals(
+                () -> lifecycle.state().name(), lifecycle::threadCount, lifecycle::uncaughtCount);
+        this.metrics = InstanceMetrics.create(
+                config, settings, vitals, topology.describe().toString());
         cleanup.add(metrics::close);
-        metrics.addClientGauge("state", "The state of the application", () -> state().name());
-        metrics.addClientGauge("application-id", "The id of the application", settings::applicationId);
-        metrics.addClientGauge("alive-stream-threads", "The number of running threads", lifecycle::threadCount);
-        metrics.addClientGauge(
-                "topology-description", "The description of the topology", topology.describe()::toString);
     }
 
     /**
@@ -185,8 +184,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     private RunningApp connect() {
-        LogClient log = logProvider.open(config.bootstrapServers(), config.originals());
+        Map<String, Object> logSettings = new HashMap<>(config.originals());
+        logSettings.put(StreamsConfig.CLIENT_ID_CONFIG, settings.identity().clientId());
+        LogClient log = logProvider.open(config.bootstrapServers(), logSettings);
         cleanup.add(log::close);
+        InstanceMetrics.addLog(metrics, log);
         TransactionErrorHandler handler = transactionHandler;
         RuntimeSettings effective = handler == null ? settings : settings.with(handler);
         return new RunningApp(services(effective), config, log, cleanup, () -> remainsInGroup);
@@ -314,9 +316,9 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         return removed.map(Worker::name);
     }
 
-    /** Returns a live, unmodifiable view of the application's metrics. */
+    /** Returns a live, unmodifiable view of the application's metrics, including those of its Kafka clients. */
     public Map<MetricName, ? extends Metric> metrics() {
-        return metrics.metrics();
+        return metrics.withClients();
     }
 
     /**

@@ -8,7 +8,9 @@ import io.streamwright.log.LogReader;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Mailbox;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.TaskMeter;
+import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.runtime.topics.RepartitionPurge;
@@ -89,6 +91,7 @@ final class Worker {
     private final PausedInputs paused;
     private final RepartitionPurge purge;
     private final RetryPolicy pollRetries;
+    private final WorkerMeter meter;
     private final CountDownLatch ended = new CountDownLatch(1);
     /**
      * Whether the worker is in a blocking {@link #poll} or about to enter one, so that a thread that posts it a message
@@ -131,6 +134,8 @@ final class Worker {
         this.purge = engine.createPurge();
         this.commits = new CommitScheduler(this::nowMs);
         this.pollRetries = RetryPolicy.forPolls(settings.errors());
+        this.meter =
+                services.metrics().worker(name, services.settings().identity().process());
         this.mailbox = new Mailbox<>(engine.maxTasks() * MESSAGES_PER_TASK + CONTROL_MESSAGES, this::wakeIfBlocked);
     }
 
@@ -261,7 +266,8 @@ final class Worker {
                 event -> mailbox.post(() -> ifOpen(id, open -> open.on(event, nowMs()))));
         ScheduledTask scheduled;
         try {
-            scheduled = new ScheduledTask(task, new TaskMeter(services.metrics(), id, name));
+            scheduled = new ScheduledTask(task, new TaskMeter(meter, id));
+            publishMetrics(scheduled);
         } catch (Throwable e) { // from a metrics reporter; the task has already locked its directory
             RuntimeException closeFailure = LastSteps.take(List.of(task::close), null);
             if (closeFailure != null) {
@@ -274,6 +280,14 @@ final class Worker {
         services.localTasks().opened(task.view());
         services.board().opened(new StatusBoard.OpenTask(spec, name, task.watch()));
         spec.inputs().keySet().forEach(partition -> byInput.put(partition, scheduled));
+    }
+
+    private void publishMetrics(ScheduledTask scheduled) {
+        MetricGroup group = scheduled.meter().group();
+        scheduled.task().publishMetrics(group);
+        TaskId id = scheduled.task().id();
+        StatusBoard board = services.board();
+        group.value("records-lag", "The number of input offsets left to process", () -> board.lag(id));
     }
 
     private boolean isDone() {
@@ -297,7 +311,7 @@ final class Worker {
             }
             if (scheduled.skipTurn()) {
                 busy = true;
-            } else if (scheduled.task().step(nowMs)) {
+            } else if (runTurn(scheduled, nowMs)) {
                 busy = true;
                 long elapsedMs = nowMs() - nowMs;
                 scheduled.ranFor(elapsedMs);
@@ -308,13 +322,37 @@ final class Worker {
                 nowMs = nowMs();
             }
         }
-        busy |= commits.commitDue(round);
+        busy |= commitDue();
         for (ScheduledTask scheduled : round) {
             report(scheduled, nowMs);
         }
         handOver();
         reportReady();
+        meter.report(state());
         return busy;
+    }
+
+    private boolean runTurn(ScheduledTask scheduled, long nowMs) {
+        long start = meter.now();
+        boolean worked = scheduled.task().step(nowMs);
+        if (worked) {
+            scheduled.meter().ran(start, scheduled.task().work());
+        }
+        return worked;
+    }
+
+    private boolean commitDue() {
+        long start = meter.now();
+        boolean started = commits.commitDue(round);
+        meter.committing(start);
+        return started;
+    }
+
+    private WorkerMeter.State state() {
+        if (closing || retiring) {
+            return WorkerMeter.State.PENDING_SHUTDOWN;
+        }
+        return ready && arriving.isEmpty() ? WorkerMeter.State.RUNNING : WorkerMeter.State.PARTITIONS_ASSIGNED;
     }
 
     /**
@@ -323,7 +361,7 @@ final class Worker {
      */
     private void betweenTurns() {
         takeResponses();
-        commits.commitDue(round);
+        commitDue();
         if (nowMs() - lastReadMs >= READ_INTERVAL_MS) {
             read(Duration.ZERO);
         }
@@ -398,9 +436,7 @@ final class Worker {
         if (task.isClosed()) {
             services.board().errors().closed(task.id());
         }
-        scheduled.meter().report(status.counters());
-        scheduled.meter().reportDrops(task.drops());
-        scheduled.meter().report(status.waiting(), task.openIterators());
+        scheduled.meter().report(status.reading(task.openIterators()), task.drops());
     }
 
     /**
@@ -408,7 +444,10 @@ final class Worker {
      * there were any.
      */
     boolean takeResponses() {
-        return mailbox.drain(Runnable::run);
+        long start = meter.now();
+        boolean any = mailbox.drain(Runnable::run);
+        meter.committing(start);
+        return any;
     }
 
     private long nowMs() {
@@ -476,9 +515,16 @@ final class Worker {
      */
     private List<FetchedRecords> poll(Duration timeout) {
         blocked.set(!timeout.isZero());
+        long start = meter.now();
+        int records = 0;
         try {
-            return reader.poll(mailbox.isEmpty() ? timeout : Duration.ZERO);
+            List<FetchedRecords> polled = reader.poll(mailbox.isEmpty() ? timeout : Duration.ZERO);
+            for (FetchedRecords fetched : polled) {
+                records += fetched.records().size();
+            }
+            return polled;
         } finally {
+            meter.polled(start, records);
             blocked.set(false);
             lastReadMs = nowMs();
         }
@@ -549,6 +595,10 @@ final class Worker {
         tasks().forEach(task -> steps.add(task::close));
         round.forEach(scheduled -> steps.add(scheduled.meter()::close));
         steps.add(reader::close);
+        steps.add(() -> meter.report(WorkerMeter.State.DEAD));
+        if (retiring) {
+            steps.add(() -> services.metrics().removeWorker(name));
+        }
         LastSteps.take(steps);
     }
 }

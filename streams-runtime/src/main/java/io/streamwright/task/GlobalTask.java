@@ -4,6 +4,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.KeyValueIterator;
@@ -282,6 +283,11 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     /** Returns the view through which other threads query the committed content of the global stores. */
     public TaskView view() {
         return context.stores().view();
+    }
+
+    /** Adds the metrics of the global stores. */
+    public void publishMetrics(MetricGroup group) {
+        context.stores().publishMetrics(group);
     }
 
     /** Marks the global stores as restored, so that queries and tasks may read them. */

@@ -1,6 +1,7 @@
 package io.streamwright.task;
 
 import io.streamwright.loop.LastSteps;
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskReplica;
 import io.streamwright.store.TaskStores;
@@ -9,6 +10,7 @@ import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.view.TaskView;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stores of a task that is active on another instance. They use the task's directory, so a promotion restores little.
@@ -20,6 +22,8 @@ public final class StandbyTask implements AutoCloseable {
     private final TaskContext context;
     private final List<Replica> replicas;
     private final List<StoreFeed> feeds = new ArrayList<>();
+
+    private @Nullable MetricGroup metrics;
 
     /**
      * Opens the stores.
@@ -57,6 +61,13 @@ public final class StandbyTask implements AutoCloseable {
         }
     }
 
+    /** Adds the metrics of the task and its stores to a group, which is closed with the task. */
+    public void publishMetrics(MetricGroup group) {
+        metrics = group;
+        group.totalAndRate("update", "changelog records applied", context.stores()::restoredRecords);
+        context.stores().publishMetrics(group);
+    }
+
     public TaskId id() {
         return id;
     }
@@ -84,6 +95,9 @@ public final class StandbyTask implements AutoCloseable {
         List<Runnable> steps = new ArrayList<>();
         feeds.forEach(feed -> steps.add(feed::close));
         steps.add(context.stores()::close);
+        if (metrics != null) {
+            steps.add(metrics::close);
+        }
         LastSteps.take(steps);
     }
 }

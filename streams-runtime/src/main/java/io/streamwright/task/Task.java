@@ -7,6 +7,8 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
 import io.streamwright.metrics.DropSite;
+import io.streamwright.metrics.MetricGroup;
+import io.streamwright.metrics.TaskWork;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskStores;
@@ -577,6 +579,15 @@ public final class Task {
     /** Returns the committed content of the stores, for other threads. */
     public TaskView view() {
         return context.stores().view();
+    }
+
+    /** Adds the metrics of the task's input, nodes and stores. */
+    public void publishMetrics(MetricGroup group) {
+        pipeline.publishMetrics(group);
+    }
+
+    public TaskWork work() {
+        return pipeline.work();
     }
 
     /** Returns how many iterators of processors and queries are open on the stores. */

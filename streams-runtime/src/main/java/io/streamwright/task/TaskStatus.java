@@ -2,9 +2,11 @@ package io.streamwright.task;
 
 import io.streamwright.WaitingWindows;
 import io.streamwright.metrics.TaskCounters;
+import io.streamwright.metrics.TaskReading;
 import io.streamwright.task.fault.FaultCounts;
 import io.streamwright.task.time.TimeStatus;
 import io.streamwright.transaction.TransactionCounters;
+import io.streamwright.transaction.TransactionState;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -41,6 +43,18 @@ public record TaskStatus(
     /** Returns {@link #consumed} once the task has started; before that its positions are unknown, and none is returned. */
     public Map<TopicPartition, Long> positions() {
         return activity.started() ? consumed : Map.of();
+    }
+
+    /** Returns the values for the task's metrics. */
+    public TaskReading reading(int openIterators) {
+        return new TaskReading(
+                counters(),
+                transactions.commitMs(),
+                time.streamTimeMs(),
+                time.watermarkMs(),
+                waiting,
+                openIterators,
+                state.equals(TransactionState.RESTORING.name()));
     }
 
     /** Returns the task's totals. Dropped records include those skipped by exception handlers. */

@@ -1,8 +1,13 @@
 package io.streamwright.runtime;
 
+import static io.streamwright.runtime.AppHarness.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import io.streamwright.log.Logs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +20,10 @@ import org.apache.kafka.common.metrics.MetricsReporter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The metrics that a reporter receives. */
+/** The metrics of a running application. */
 final class AppMetricsTest {
+    private static final String TASK = "stream-task-metrics";
+    private static final String THREAD = "stream-thread-metrics";
     private static final Queue<String> ADDED = new ConcurrentLinkedQueue<>();
     private static final AtomicBoolean CLOSED = new AtomicBoolean();
 
@@ -37,14 +44,14 @@ final class AppMetricsTest {
                     new StreamsApp(builder.build(), harness.settings("metric.reporters", Listening.class.getName()))) {
                 assertThat(value(app, "state")).isEqualTo("CREATED");
                 app.start();
-                assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+                assertThat(app.awaitCaughtUp(LONG)).isTrue();
 
                 assertThat(value(app, "state")).isEqualTo("RUNNING");
                 assertThat(value(app, "alive-stream-threads")).isEqualTo(1);
                 assertThat(value(app, "topology-description")).asString().contains("KSTREAM-SOURCE-0000000000");
                 assertThat(app.metrics().entrySet().stream()
                                 .filter(metric -> metric.getKey().name().equals("process-total")
-                                        && metric.getKey().tags().containsKey("task-id"))
+                                        && metric.getKey().group().equals(TASK))
                                 .map(metric -> metric.getValue().metricValue()))
                         .containsExactly(2.0);
             }
@@ -53,9 +60,95 @@ final class AppMetricsTest {
         }
     }
 
+    @Test
+    void pausedApplication_showsItsLag_andLaterItsCommits() {
+        try (AppHarness harness = new AppHarness(directory, Logs.installed(), "embedded:" + directory.resolve("log"));
+                StreamsApp app = harness.app(counting(harness), harness.settings())) {
+            app.pause();
+            app.start();
+
+            await().atMost(LONG).ignoreExceptions().until(() -> number(app, TASK, "records-lag") >= 3);
+            assertThat(number(app, THREAD, "commit-latency-max")).isNaN();
+            assertThat(number(app, "stream-log-metrics", "disk-used-bytes")).isPositive();
+
+            app.resume();
+
+            await().atMost(LONG).untilAsserted(() -> {
+                assertThat(number(app, TASK, "records-lag")).isZero();
+                assertThat(number(app, THREAD, "process-total")).isEqualTo(3);
+                assertThat(number(app, THREAD, "commit-latency-max")).isBetween(0.0, (double) LONG.toMillis());
+                assertThat(number(app, THREAD, "thread-state")).isEqualTo(4);
+            });
+            assertThat(number(app, TASK, "active-process-ratio")).isEqualTo(1);
+            assertThat(number(app, THREAD, "poll-records-max")).isEqualTo(3);
+            assertThat(number(app, THREAD, "poll-ratio")).isStrictlyBetween(0.0, 1.0);
+            assertThat(number(app, "stream-metrics", "state-memory-used-bytes")).isPositive();
+        }
+    }
+
+    @Test
+    void lostLocalState_showsAsRestoredRecords() throws InterruptedException {
+        try (AppHarness harness = new AppHarness(directory)) {
+            Topology topology = counting(harness);
+            harness.runToEnd(topology);
+            try (StreamsApp app = harness.app(topology, harness.settings())) {
+                app.cleanUp();
+                app.start();
+                assertThat(app.awaitCaughtUp(LONG)).isTrue();
+
+                assertThat(number(app, TASK, "restore-total")).isEqualTo(3);
+                assertThat(number(app, TASK, "restore-remaining-records-total")).isZero();
+                assertThat(number(app, "stream-state-metrics", "restore-latency-max"))
+                        .isPositive();
+                assertThat(number(app, "stream-state-updater-metrics", "restore-records-rate"))
+                        .isPositive();
+                assertThat(number(app, THREAD, "process-total")).isZero();
+            }
+        }
+    }
+
+    @Test
+    void failureThatIsRetried_countsAsAFailedThread() throws InterruptedException {
+        try (AppHarness harness = new AppHarness(directory)) {
+            harness.createTopic("in", 1);
+            harness.write("in", "a", "1");
+            var failed = new AtomicBoolean();
+            StreamsBuilder builder = new StreamsBuilder();
+            builder.stream("in").foreach((key, value) -> {
+                if (!failed.getAndSet(true)) {
+                    throw new IllegalStateException("once");
+                }
+            });
+            try (StreamsApp app = harness.app(builder.build(), harness.settings())) {
+                app.setUncaughtExceptionHandler(failure -> StreamThreadExceptionResponse.REPLACE_THREAD);
+                app.start();
+                assertThat(app.awaitCaughtUp(LONG)).isTrue();
+
+                assertThat(value(app, "failed-stream-threads")).isEqualTo(1.0);
+                assertThat(value(app, "client-state")).isEqualTo(2);
+            }
+        }
+    }
+
+    private static Topology counting(AppHarness harness) {
+        harness.createTopic("in", 1);
+        harness.write("in", "a", "1", "b", "1", "c", "1");
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream("in").groupByKey().count();
+        return builder.build();
+    }
+
     private static Object value(StreamsApp app, String name) {
+        return value(app, "stream-metrics", name);
+    }
+
+    private static double number(StreamsApp app, String group, String name) {
+        return ((Number) value(app, group, name)).doubleValue();
+    }
+
+    private static Object value(StreamsApp app, String group, String name) {
         MetricName found = app.metrics().keySet().stream()
-                .filter(metric -> metric.name().equals(name))
+                .filter(metric -> metric.group().equals(group) && metric.name().equals(name))
                 .findFirst()
                 .orElseThrow();
         return app.metrics().get(found).metricValue();

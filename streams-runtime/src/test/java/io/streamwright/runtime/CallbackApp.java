@@ -197,6 +197,7 @@ final class CallbackApp {
         ROCKSDB_SET_CONFIG,
         ROCKSDB_CLOSE,
         REPORTER_CHANGE,
+        REPORTER_TASK_CHANGE,
         REPORTER_REMOVAL,
         REPORTER_CLOSE
     }
@@ -364,12 +365,22 @@ final class CallbackApp {
 
         @Override
         public void metricChange(KafkaMetric metric) {
-            hook.called(UserCallback.REPORTER_CHANGE);
+            if (isWatched(metric)) {
+                boolean isOfTask = metric.metricName().group().equals("stream-task-metrics");
+                hook.called(isOfTask ? UserCallback.REPORTER_TASK_CHANGE : UserCallback.REPORTER_CHANGE);
+            }
         }
 
         @Override
         public void metricRemoval(KafkaMetric metric) {
-            hook.called(UserCallback.REPORTER_REMOVAL);
+            if (isWatched(metric)) {
+                hook.called(UserCallback.REPORTER_REMOVAL);
+            }
+        }
+
+        /** Limits the failures, each of which is logged with its stack trace, to a few of the hundreds of metrics. */
+        private static boolean isWatched(KafkaMetric metric) {
+            return metric.metricName().name().equals("commit-total");
         }
 
         @Override

@@ -93,8 +93,9 @@ final class SlowTransactionsOnKafkaTest {
                         .map(key -> new ProducerRecord<>(id + "-in", 0, 0L, key, "x"))
                         .toList());
         AppProgress progress;
-        try (StreamsApp app =
-                harness.app(builder.build(), harness.settings("application.id", id, "commit.interval.ms", "100"))) {
+        try (StreamsApp app = harness.app(
+                builder.build(),
+                harness.settings("application.id", id, "client.id", id, "commit.interval.ms", "100"))) {
             app.start();
             assertThat(app.awaitCaughtUp(Duration.ofMinutes(4))).isTrue();
             progress = app.progress();

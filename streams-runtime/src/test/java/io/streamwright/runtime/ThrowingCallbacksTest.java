@@ -120,7 +120,8 @@ final class ThrowingCallbacksTest {
             case STATE_LISTENER -> Outcome.LOGGED;
             // The listeners are proxies, which turn a checked exception into an unchecked one.
             case RESTORE_LISTENER -> kind == Kind.ERROR ? Outcome.FAILS : Outcome.LOGGED;
-            case REPORTER_CHANGE -> kind == Kind.ERROR ? Outcome.FAILS : Outcome.LOGGED;
+            case REPORTER_CHANGE -> kind == Kind.ERROR ? Outcome.START_THROWS : Outcome.LOGGED;
+            case REPORTER_TASK_CHANGE -> kind == Kind.ERROR ? Outcome.FAILS : Outcome.LOGGED;
             case REPORTER_REMOVAL, REPORTER_CLOSE -> kind == Kind.ERROR ? Outcome.CLOSE_FAILS : Outcome.LOGGED;
             default -> Outcome.FAILS;
         };

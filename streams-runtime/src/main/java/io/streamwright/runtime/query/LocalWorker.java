@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
  */
 record LocalWorker(
         String applicationId,
+        String clientId,
         String threadName,
         String threadState,
         Set<TaskMetadata> activeTasks,
@@ -41,6 +42,6 @@ record LocalWorker(
 
     @Override
     public String adminClientId() {
-        return applicationId + "-admin";
+        return clientId + "-admin";
     }
 }

@@ -259,19 +259,19 @@ public final class MetadataQueries {
     }
 
     /** Returns the state, tasks and offsets of each worker thread, for {@code StreamsApp.metadataForLocalThreads}. */
-    public Set<ThreadMetadata> workers(List<WorkerTasks> workers, LogTopics topics) {
+    public Set<ThreadMetadata> workers(List<WorkerTasks> workers, LogTopics topics, String clientId) {
         Set<TopicPartition> inputs = workers.stream()
                 .flatMap(worker -> worker.tasks().stream())
                 .flatMap(task -> task.inputs().keySet().stream())
                 .collect(Collectors.toSet());
         Map<TopicPartition, Long> ends = topics.stableOffsets(inputs);
         Set<ThreadMetadata> all = new HashSet<>();
-        workers.forEach(worker -> all.add(worker(worker, ends)));
+        workers.forEach(worker -> all.add(worker(worker, ends, clientId)));
         return all;
     }
 
     /** Returns the metadata of the standby thread; empty if there are no standby tasks. */
-    public Optional<ThreadMetadata> standbyThread(String name) {
+    public Optional<ThreadMetadata> standbyThread(String name, String clientId) {
         Set<TaskMetadata> standbys = new HashSet<>();
         tasks.standbys().orElse(List.of()).stream()
                 .filter(task -> tasks.isStandby(task.id()))
@@ -279,10 +279,10 @@ public final class MetadataQueries {
                         standbys.add(new LocalTask(task.id(), task.inputs().keySet(), Map.of(), Map.of())));
         return standbys.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new LocalWorker(applicationId, name, "RUNNING", Set.of(), standbys));
+                : Optional.of(new LocalWorker(applicationId, clientId, name, "RUNNING", Set.of(), standbys));
     }
 
-    private ThreadMetadata worker(WorkerTasks worker, Map<TopicPartition, Long> ends) {
+    private ThreadMetadata worker(WorkerTasks worker, Map<TopicPartition, Long> ends, String clientId) {
         Set<TaskMetadata> active = new HashSet<>();
         boolean ready = true;
         for (TaskSpec task : worker.tasks()) {
@@ -298,7 +298,12 @@ public final class MetadataQueries {
         }
         String running = ready ? "RUNNING" : "STARTING";
         return new LocalWorker(
-                applicationId, worker.name(), status.hasEnded() ? "PENDING_SHUTDOWN" : running, active, Set.of());
+                applicationId,
+                clientId,
+                worker.name(),
+                status.hasEnded() ? "PENDING_SHUTDOWN" : running,
+                active,
+                Set.of());
     }
 
     private void requireRunning() {
