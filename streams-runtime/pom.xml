@@ -16,6 +16,7 @@
     <properties>
         <!-- Test classes at a time, each in a process: many wait for brokers, which leaves a core to others. -->
         <forkCount>2</forkCount>
+        <micrometer.version>1.16.9</micrometer.version>
         <module.name>io.streamwright.runtime</module.name>
     </properties>
 
@@ -31,6 +32,13 @@
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
+        </dependency>
+        <!-- For StreamsAppMetrics only. -->
+        <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-core</artifactId>
+            <version>${micrometer.version}</version>
+            <optional>true</optional>
         </dependency>
         <dependency>
             <groupId>io.streamwright</groupId>
@@ -62,6 +70,15 @@
     </dependencies>
 
     <build>
+        <resources>
+            <resource>
+                <directory>src/main/resources</directory>
+            </resource>
+            <resource>
+                <directory>src/main/filtered-resources</directory>
+                <filtering>true</filtering>
+            </resource>
+        </resources>
         <plugins>
             <plugin>
                 <artifactId>maven-source-plugin</artifactId>
@@ -71,6 +88,7 @@
                 <configuration>
                     <sourceFileIncludes>
                         <include>io/streamwright/log/*.java</include>
+                        <include>io/streamwright/micrometer/*.java</include>
                         <include>io/streamwright/reset/*.java</include>
                         <include>io/streamwright/runtime/*.java</include>
                         <include>io/streamwright/testing/*.java</include>

@@ -3,9 +3,11 @@ module io.streamwright.runtime {
     requires transitive io.streamwright;
     requires com.google.common;
     requires org.slf4j;
+    requires static micrometer.core;
     requires static org.jspecify;
 
     exports io.streamwright.log;
+    exports io.streamwright.micrometer;
     exports io.streamwright.reset;
     exports io.streamwright.runtime;
     exports io.streamwright.testing;
