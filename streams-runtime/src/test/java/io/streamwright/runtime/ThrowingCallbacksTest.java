@@ -230,8 +230,7 @@ final class ThrowingCallbacksTest {
                 }
             });
             if (kind == Kind.ERROR && method.equals("onAcknowledgement")) {
-                // The error ends the producer's I/O thread, so the commit gets no response.
-                settings.put("request.timeout.ms", "2000");
+                // The error ends the producer, which the default handler would replace several times before it stops.
                 settings.put("transaction.error.handler", (TransactionErrorHandler)
                         context -> TransactionErrorResponse.shutdownClient());
             }
@@ -239,8 +238,7 @@ final class ThrowingCallbacksTest {
 
             if (kind == Kind.ERROR) {
                 app.start();
-                assertThat(AppHarness.awaitFailure(app))
-                        .hasStackTraceContaining(method.equals("onAcknowledgement") ? "no response within" : MESSAGE);
+                assertThat(AppHarness.awaitFailure(app)).hasStackTraceContaining(MESSAGE);
                 kafka.runToEnd(copy, "application.id", id);
             } else {
                 runAndClose(app);

@@ -35,6 +35,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
@@ -172,6 +173,7 @@ final class KafkaLogClient implements LogClient {
                 blockingCalls,
                 ends,
                 clock);
+        ProducerThread.watch(String.valueOf(config.get(ProducerConfig.CLIENT_ID_CONFIG)), writer::producerDied);
         writers.removeIf(KafkaWriter::isClosed); // every reopening of a transactional id adds a writer
         writers.add(writer);
         return writer;

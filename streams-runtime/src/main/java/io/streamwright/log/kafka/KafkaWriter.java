@@ -26,6 +26,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -64,6 +65,10 @@ final class KafkaWriter implements TransactionalWriter {
     private final Clock clock;
     private final String transactionalId;
     private final WriterCallOrder<OpenTransaction> order;
+
+    // Volatile: the owner and the producer's dying thread each set one and then read the other, so one sees both.
+    private volatile @Nullable CompletableFuture<?> lastEnd;
+    private volatile @Nullable KafkaException death;
 
     /**
      * Creates a writer that runs its transactions on {@code producer}.
@@ -355,6 +360,8 @@ final class KafkaWriter implements TransactionalWriter {
             OpenTransaction open, boolean isCommit, Supplier<T> call) {
         CompletableFuture<T> reply = new CompletableFuture<>();
         CompletableFuture<T> ended = order.end(isCommit, reply, result -> result);
+        lastEnd = reply;
+        failLastEndIfDead();
         Runnable request = () -> {
             try {
                 reply.complete(call.get());
@@ -368,6 +375,20 @@ final class KafkaWriter implements TransactionalWriter {
             }
         }));
         return ended;
+    }
+
+    /** Fails the pending commit or abort, and all later ones, because the producer cannot respond. Thread-safe. */
+    void producerDied(KafkaException cause) {
+        death = cause;
+        failLastEndIfDead();
+    }
+
+    private void failLastEndIfDead() {
+        CompletableFuture<?> reply = lastEnd;
+        KafkaException cause = death;
+        if (reply != null && cause != null) {
+            reply.completeExceptionally(cause);
+        }
     }
 
     @Override
