@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -54,6 +55,12 @@ public final class UpstreamMonitor {
      * advances.
      */
     private static final long MAX_BACKLOG = 500_000;
+
+    /**
+     * The number of unread records above which the application counts as catching up. Its results are late anyway, so
+     * the progress is read less often, which leaves more time for records.
+     */
+    private static final long CATCH_UP_RECORDS = 200_000;
 
     private final Blueprint topology;
     private final Supplier<List<TaskSpec>> tasks;
@@ -166,13 +173,14 @@ public final class UpstreamMonitor {
                     .map(writer -> tracker(writer).update(timeMs, positions, endOffsets, writers))
                     .toList();
             writers.put(topic, states);
-            throttled.addAll(tooFarAhead(current, topic, states, backlog(topic, positions, endOffsets)));
+            throttled.addAll(tooFarAhead(current, topic, states, backlog(topic::equals, positions, endOffsets)));
         }
         boolean changed =
                 !endOffsets.equals(latest.endOffsets()) || !limits(writers).equals(limits(latest.writers()));
         changedAtMs = changed ? timeMs : changedAtMs;
         boolean quiet = timeMs - changedAtMs - QUIET_SAMPLE_INTERVAL_MS > settings.idleMs();
-        nextSampleMs = nowMs() + (quiet ? QUIET_SAMPLE_INTERVAL_MS : SAMPLE_INTERVAL_MS);
+        boolean catchingUp = backlog(any -> true, positions, endOffsets) > CATCH_UP_RECORDS && !mayThrottle(current);
+        nextSampleMs = nowMs() + (quiet || catchingUp ? QUIET_SAMPLE_INTERVAL_MS : SAMPLE_INTERVAL_MS);
         latest = new UpstreamSample(
                 timeMs, wallClockMs, latest.version() + (changed ? 1 : 0), endOffsets, writers, throttled);
         return latest.version();
@@ -205,10 +213,18 @@ public final class UpstreamMonitor {
                 .toList();
     }
 
+    private static boolean mayThrottle(WatermarkLayout current) {
+        return current.trackedTopics().stream()
+                .flatMap(topic -> current.writers(topic).stream())
+                .anyMatch(current::mayThrottle);
+    }
+
     private static long backlog(
-            String topic, Map<TopicPartition, OffsetAndMetadata> positions, Map<TopicPartition, Long> endOffsets) {
+            Predicate<String> topics,
+            Map<TopicPartition, OffsetAndMetadata> positions,
+            Map<TopicPartition, Long> endOffsets) {
         return endOffsets.entrySet().stream()
-                .filter(end -> end.getKey().topic().equals(topic))
+                .filter(end -> topics.test(end.getKey().topic()))
                 .mapToLong(end -> end.getValue()
                         - Objects.requireNonNull(positions.get(end.getKey())).offset())
                 .sum();

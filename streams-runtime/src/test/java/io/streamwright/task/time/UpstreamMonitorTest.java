@@ -55,12 +55,19 @@ class UpstreamMonitorTest implements Clock {
 
     @BeforeEach
     void createMonitor() {
+        monitor(true);
+    }
+
+    private void monitor(boolean suppresses) {
         var builder = new StreamsBuilder();
-        builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()).withName("source"))
+        var counts = builder.stream(
+                        "in", Consumed.with(Serdes.String(), Serdes.String()).withName("source"))
                 .groupBy((key, value) -> value, Grouped.with("shuffle", Serdes.String(), Serdes.String()))
                 .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(1)))
-                .count()
-                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
+                .count();
+        if (suppresses) {
+            counts.suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
+        }
         topology = builder.build()
                 .blueprint(new StreamsConfig(Map.of("application.id", "app", "bootstrap.servers", "memory:unused")));
         layOutSources(2);
@@ -135,6 +142,23 @@ class UpstreamMonitorTest implements Clock {
         committed.put(SHUFFLED, new OffsetAndMetadata(200_000));
 
         assertThat(monitor.latest(nowMs + IDLE_MS).throttled()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void largeBacklog_isSampledLessOften_unlessWritersMayNeedThrottling(boolean suppresses) {
+        monitor(suppresses);
+        commit(0, 1, 900);
+        commit(1, 1, 300);
+        endOffsets.put(source(1), 1_000_000L);
+        watermarkAfter(0);
+
+        commit(1, 1, 600);
+
+        assertThat(watermarkAfter(100)).isEqualTo(suppresses ? 600 : 300);
+        assertThat(watermarkAfter(400)).isEqualTo(600);
+        commit(1, 2, 700);
+        assertThat(watermarkAfter(100)).as("caught up").isEqualTo(700);
     }
 
     @Test
