@@ -1,13 +1,17 @@
 package io.streamwright.benchmarks;
 
+import io.streamwright.StreamsConfig;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.benchmarks.trial.EngineSettings;
 import io.streamwright.benchmarks.trial.Latency;
+import io.streamwright.benchmarks.trial.PageCost;
 import io.streamwright.benchmarks.trial.Throughput;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.examples.Console;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -67,6 +71,7 @@ final class Suite {
             }
             case RECOVERY -> recovery(engines, input);
             case WATERMARKS -> watermarks(engines, input);
+            case INSPECTOR -> inspector(engines, input);
         }
     }
 
@@ -183,6 +188,26 @@ final class Suite {
 
     private static Map<String, String> watermarks(boolean enabled) {
         return Map.of(EngineSettings.REPARTITION, "true", "watermarks.enabled", Boolean.toString(enabled));
+    }
+
+    private void inspector(List<Engine> engines, Function<Engine, Input> input)
+            throws IOException, InterruptedException {
+        Map<String, String> settings;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            settings = Map.of(StreamsConfig.INSPECT_LISTEN_CONFIG, "localhost:" + free.getLocalPort());
+        }
+        Results<PageCost> results = repeat(engines, Trial.Mode.INSPECTED, input, settings, trial -> {
+            try (TrialProcess process = testbed.launch(trial)) {
+                PageCost result = process.awaitResult(PageCost.class);
+                testbed.check(trial, result.steps());
+                return result;
+            }
+        });
+        new Table<>(Workload.INSPECTOR.toString(), results)
+                .median("page open, records/s", "%,.0f", PageCost::open)
+                .median("closed, records/s", "%,.0f", PageCost::closed)
+                .median("open vs closed", "%.2fx", run -> run.open() / run.closed())
+                .print(console);
     }
 
     private static int rate(Engine engine) {

@@ -21,7 +21,8 @@ enum Workload {
     LATENCY,
     LATENCY_64,
     RECOVERY,
-    WATERMARKS;
+    WATERMARKS,
+    INSPECTOR;
 
     static final List<Workload> QUICK = List.of(PASS_THROUGH, WORD_COUNT, SUM, JOIN);
     private static final int MILLION = 1_000_000;
@@ -34,7 +35,8 @@ enum Workload {
             case WORD_COUNT -> new Input(Pipeline.WORD_COUNT, embedded ? 800_000 : 250_000, 4, 0);
             case SUM, TENFOLD_INPUT, LATENCY, RECOVERY ->
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 4, MILLION);
-            case PARTITIONS_64, LATENCY_64 -> new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
+            case PARTITIONS_64, LATENCY_64, INSPECTOR ->
+                new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
             case JOIN -> new Input(Pipeline.JOIN, (embedded ? 12 : 8) * MILLION, 4, 0);
             case JSON -> new Input(Pipeline.JSON, 4 * MILLION, 4, 0);
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION, 4, 0);
@@ -55,7 +57,7 @@ enum Workload {
                     case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
-                    case TENFOLD_INPUT, WATERMARKS -> Set.<Engine>of();
+                    case TENFOLD_INPUT, WATERMARKS, INSPECTOR -> Set.<Engine>of();
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
                 });
         if (this == TENFOLD_INPUT || this == LATENCY_64 || this == WATERMARKS) {
@@ -70,7 +72,7 @@ enum Workload {
             case WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64, TENFOLD_INPUT ->
                 engine != Engine.PLAIN_CLIENTS;
             case LATENCY, LATENCY_64 -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
-            case WATERMARKS -> engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
+            case WATERMARKS, INSPECTOR -> engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
             case RECOVERY -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };
     }

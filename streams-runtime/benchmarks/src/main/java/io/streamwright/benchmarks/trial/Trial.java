@@ -60,6 +60,8 @@ public record Trial(
         WHOLE,
         /** Warms up under another application id, then measures the whole input. */
         REHEARSED,
+        /** Warms up on a backlog, then measures with and without requests to the inspector. */
+        INSPECTED,
         /** Feeds the input at a fixed rate and measures when its results become visible. */
         LATENCY,
         /** Runs until killed; user code throws once, shortly after the state is full. The driver feeds and measures. */

@@ -25,7 +25,11 @@ public final class TrialMain {
             trial.engine().start(trial);
             watchdog.join();
         } else {
-            Object result = trial.mode() == Trial.Mode.LATENCY ? Latency.measure(trial) : Throughput.measure(trial);
+            Object result = switch (trial.mode()) {
+                case LATENCY -> Latency.measure(trial);
+                case INSPECTED -> PageCost.measure(trial);
+                default -> Throughput.measure(trial);
+            };
             Files.write(trial.resultFile(), Json.write(result));
             System.exit(0);
         }
