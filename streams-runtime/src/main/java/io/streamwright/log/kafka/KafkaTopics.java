@@ -316,8 +316,10 @@ record KafkaTopics(
      * until it times out.
      */
     private void requireExisting(Collection<TopicPartition> partitions) {
-        Map<String, Integer> counts = new HashMap<>();
+        Map<String, Integer> counts = partitionCounts(
+                partitions.stream().map(TopicPartition::topic).distinct().toList());
         for (TopicPartition partition : partitions) {
+            // Asking again for a topic that was left out throws the reason.
             int count = counts.computeIfAbsent(partition.topic(), this::partitionCount);
             if (partition.partition() >= count) {
                 throw new UnknownTopicOrPartitionException("partition " + partition + " does not exist: topic "
