@@ -95,8 +95,8 @@ public class StreamsConfig extends AbstractConfig {
     public static final String PROCESSING_GUARANTEE_CONFIG = "processing.guarantee";
 
     /**
-     * The interval at which each stream thread logs a summary of its work; -1 disables the summary. Milliseconds;
-     * default 120000.
+     * The interval at which the instance logs its counts, its lag and what its tasks wait for; -1 disables this.
+     * Milliseconds; default 120000.
      */
     public static final String LOG_SUMMARY_INTERVAL_MS_CONFIG = "log.summary.interval.ms";
 

@@ -192,7 +192,7 @@ final class StreamsConfigDef {
                     120_000,
                     -1,
                     LOW,
-                    "The interval of each worker's summary in the log. -1 disables it."),
+                    "The interval at which the instance logs its counts, its lag and what its tasks wait for. -1 disables this."),
             new Setting(
                     AbstractConfig.CONFIG_PROVIDERS_CONFIG,
                     LIST,

@@ -122,6 +122,9 @@ final class Diagnosis {
                 .or(this::outage)
                 .or(() -> restore(seen.restoresOf(task.spec())))
                 .or(() -> longTurn(task));
+        if (heldUp.isEmpty() && stage != Stage.CLOSING && !services.supervisor().isActive()) {
+            return new Wait(Kind.STOPPED, "Has stopped with the application."); // perhaps with its thread
+        }
         if (heldUp.isPresent() || status == null) {
             return heldUp.orElseGet(() -> opening(id));
         }
@@ -133,6 +136,7 @@ final class Diagnosis {
                 .or(() -> queuedRecords(task, status.activity(), inputs))
                 .or(() -> status.time().laggingWriter().map(writer -> upstream(writer, status.time())))
                 .or(() -> openTransaction(inputs))
+                .or(() -> status.time().silentWriter().map(writer -> silentUpstream(writer, status.time())))
                 .or(() -> status.time().pending().map(pending -> streamTime(pending, inputs)))
                 .or(() -> keepingUp(status.activity()))
                 .or(() -> localUpstream(id, inputs))
@@ -318,12 +322,24 @@ final class Diagnosis {
                 ? "has " + count(writer.lag(), "offset") + " of " + writer.input() + " to go"
                 : "has not caught up with the tasks that write "
                         + writer.input().topic();
-        String effect = time.watermarkMs() < 0
-                ? "keeps " + writer.topic() + " from having a watermark"
-                : "holds the watermark of " + writer.topic() + " at " + time(time.watermarkMs());
         return new Wait(
                 Kind.UPSTREAM,
-                "Waits for upstream task " + writer.task() + ", which " + reason + " and " + effect + ".");
+                "Waits for upstream task " + writer.task() + ", which " + reason + " and " + effectOf(writer, time)
+                        + ".");
+    }
+
+    private Wait silentUpstream(TimeStatus.Writer writer, TimeStatus time) {
+        return new Wait(
+                Kind.UPSTREAM,
+                "Waits for upstream task " + writer.task() + ", which writes nothing from " + writer.input() + " and "
+                        + effectOf(writer, time) + " until it counts as idle (watermark.idle.ms="
+                        + services.settings().task().time().idleMs() + ").");
+    }
+
+    private static String effectOf(TimeStatus.Writer writer, TimeStatus time) {
+        return time.watermarkMs() < 0
+                ? "keeps " + writer.topic() + " from having a watermark"
+                : "holds the watermark of " + writer.topic() + " at " + time(time.watermarkMs());
     }
 
     private Optional<Wait> localUpstream(TaskId id, List<Input> inputs) {
@@ -360,15 +376,16 @@ final class Diagnosis {
                 + duration(open.timeoutMs()) + ") and " + effect;
     }
 
-    private static Wait streamTime(TimeStatus.Pending pending, List<Input> inputs) {
+    private Wait streamTime(TimeStatus.Pending pending, List<Input> inputs) {
         String now = pending.timeMs() < 0
                 ? "to reach "
                 : "to advance by " + duration(pending.dueMs() - pending.timeMs()) + ", from " + time(pending.timeMs())
                         + " to ";
+        String otherwise = services.settings().task().time().advancesWhenIdle() ? " or source.idle.advance.ms" : "";
         return new Wait(
                 Kind.STREAM_TIME,
                 "Operator " + pending.operator() + " waits for stream time " + now + time(pending.dueMs())
-                        + ", which takes newer records on " + names(partitions(inputs)) + ".");
+                        + ", which takes newer records on " + names(partitions(inputs)) + otherwise + ".");
     }
 
     private static Wait input(List<Input> inputs) {

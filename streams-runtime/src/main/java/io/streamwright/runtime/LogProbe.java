@@ -92,6 +92,7 @@ final class LogProbe {
             List<TopicPartition> unread = end.keySet().stream()
                     .filter(partition -> positions.getOrDefault(partition, 0L) < end.getOrDefault(partition, 0L))
                     .toList();
+            answeredSoFar();
             Map<TopicPartition, Long> stable = new HashMap<>(end);
             stable.putAll(log.topics().stableOffsets(unread));
             if (update(stable, end)) {
@@ -104,6 +105,10 @@ final class LogProbe {
         } finally {
             ended(answered);
         }
+    }
+
+    private synchronized void answeredSoFar() {
+        unansweredSinceMs = clock.monotonicMs();
     }
 
     private synchronized void ended(boolean answered) {

@@ -16,7 +16,7 @@ public record Wait(Kind kind, String sentence) {
         INPUT,
         /** Results are held back until newer records advance stream time. */
         STREAM_TIME,
-        /** The watermark is held back by an upstream task that has unread input. */
+        /** An upstream task has unread input, or is silent and holds the watermark back. */
         UPSTREAM,
         /** The task pauses because it is too far ahead of other tasks in event time. */
         THROTTLED,

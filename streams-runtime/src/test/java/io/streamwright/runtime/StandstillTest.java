@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.JoinWindows;
@@ -15,6 +16,8 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.kstream.Window;
+import io.streamwright.kstream.Windows;
 import io.streamwright.log.Logs;
 import io.streamwright.loop.Pause;
 import io.streamwright.processor.StateRestoreListener;
@@ -27,6 +30,7 @@ import io.streamwright.testing.LogCall;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -133,6 +137,45 @@ final class StandstillTest extends StandstillFixture {
     }
 
     @Test
+    void customWindowsThatThrowForASkippedRecord_doNotFailTheStatusReport() throws Exception {
+        var refusing = new Windows<Window>() {
+            @Override
+            public Map<Long, Window> windowsFor(long timestamp) {
+                if (timestamp == 10_000) {
+                    throw new IllegalArgumentException("no window");
+                }
+                return Map.of();
+            }
+
+            @Override
+            public long size() {
+                return 60_000;
+            }
+
+            @Override
+            public long gracePeriodMs() {
+                return 1;
+            }
+        };
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(input)
+                .groupByKey()
+                .windowedBy(refusing)
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .count();
+        writeAt(input, 10_000);
+        String skipping = LogAndContinueProcessingExceptionHandler.class.getName();
+        try (StreamsApp app = app(builder.build(), "disk", "processing.exception.handler", skipping)) {
+            app.start();
+            awaitCaughtUp(app);
+
+            assertThat(app.status().errors())
+                    .extracting(ErrorEvent::outcome)
+                    .containsExactly(ErrorEvent.Outcome.SKIPPED);
+        }
+    }
+
+    @Test
     void windowThatEmitsEveryUpdate_waitsOnlyForInput() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(input).groupByKey().windowedBy(MINUTES).count();
@@ -188,6 +231,29 @@ final class StandstillTest extends StandstillFixture {
                             + "-1 to go and holds the watermark of " + id
                             + "-all-repartition at 1970-01-01T00:00:10Z\\.");
             assertThat(report.watermarkMs()).hasValue(10_000);
+        }
+    }
+
+    @Test
+    void emptySourcePartition_isNamedWhileItHoldsTheWatermarkBack() {
+        String wide = id + "-wide";
+        harness.createTopic(wide, 2);
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(wide)
+                .groupBy((key, value) -> "all", Grouped.as("all"))
+                .windowedBy(MINUTES)
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .count();
+        harness.write(wide, List.of(record(wide, "a", "1", 10_000), record(wide, "a", "1", 500_000)));
+        try (StreamsApp app = app(builder.build(), "disk", "watermark.idle.ms", "600000")) {
+            app.start();
+
+            awaitWait(
+                    app,
+                    new TaskId(1, 0),
+                    Kind.UPSTREAM,
+                    "Waits for upstream task 0_1, which writes nothing from " + wide + "-1 and keeps " + id
+                            + "-all-repartition from having a watermark until it counts as idle \\(watermark.idle.ms=600000\\)\\.");
         }
     }
 

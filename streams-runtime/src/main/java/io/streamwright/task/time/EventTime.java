@@ -46,7 +46,7 @@ public final class EventTime {
      */
     private static final long EMPTY_COMMIT_INTERVAL_MS = 250;
 
-    /** How long an upstream task must have been behind its input to be named as the reason for waiting. */
+    /** How long an upstream task must have been behind its input, or silent, to be named as the reason for waiting. */
     private static final long LAGGING_AFTER_MS = 1_000;
 
     private final TaskId task;
@@ -321,11 +321,19 @@ public final class EventTime {
                 watermarkMs == Long.MAX_VALUE ? SavedTimes.NONE : watermarkMs,
                 clocks.firstPending(subTopology::label),
                 slowestWriter(
-                        queues.stream().map(queue -> queue.partition().topic()).filter(layout::hasWatermark),
-                        writer -> writer.caughtUpAtMs() < sample.timeMs() - LAGGING_AFTER_MS),
+                        watermarkedTopics(), writer -> writer.caughtUpAtMs() < sample.timeMs() - LAGGING_AFTER_MS),
+                slowestWriter(
+                        watermarkedTopics(),
+                        writer -> writer.idleAtMs() == UpstreamSample.NEVER
+                                && writer.quietSinceMs() < sample.timeMs() - LAGGING_AFTER_MS
+                                && !inputs.isSettled()),
                 sample.throttled().contains(task)
                         ? slowestWriter(outputs.keySet().stream(), writer -> true)
                         : Optional.empty());
+    }
+
+    private Stream<String> watermarkedTopics() {
+        return queues.stream().map(queue -> queue.partition().topic()).filter(layout::hasWatermark);
     }
 
     private Optional<TimeStatus.Writer> slowestWriter(Stream<String> topics, Predicate<WriterState> eligible) {

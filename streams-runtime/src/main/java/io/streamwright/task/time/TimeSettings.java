@@ -42,7 +42,7 @@ public record TimeSettings(
                 lateRecordsTopic);
     }
 
-    boolean advancesWhenIdle() {
+    public boolean advancesWhenIdle() {
         return idleAdvanceMs >= 0;
     }
 }

@@ -10,6 +10,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param watermarkMs the time up to which all upstream tasks have written the task's repartition topics
  * @param pending the result that is due first among those that operators have announced
  * @param laggingWriter the upstream task that is furthest behind among those that have had unread input for a while
+ * @param silentWriter an upstream task that has written nothing for a while, and holds the watermark back until it
+ *     counts as idle
  * @param throttledBy if the task must pause for being too far ahead, the slowest writer of its output topics
  */
 public record TimeStatus(
@@ -17,9 +19,11 @@ public record TimeStatus(
         long watermarkMs,
         Optional<Pending> pending,
         Optional<Writer> laggingWriter,
+        Optional<Writer> silentWriter,
         Optional<Writer> throttledBy) {
 
-    public static final TimeStatus NONE = new TimeStatus(-1, -1, Optional.empty(), Optional.empty(), Optional.empty());
+    public static final TimeStatus NONE =
+            new TimeStatus(-1, -1, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /**
      * An operator that emits a result when its stream time, now {@code timeMs}, reaches {@code dueMs}.

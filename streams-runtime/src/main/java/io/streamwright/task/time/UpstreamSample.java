@@ -48,6 +48,7 @@ record UpstreamSample(
      *     time
      * @param inputTimeMs the highest timestamp read
      * @param hasRecentInput whether it has read input after {@code idleAtMs}
+     * @param quietSinceMs the monotonic time since which it has written nothing
      * @param laggingInput its input partition with the most uncommitted offsets
      * @param lag the number of those offsets
      */
@@ -60,6 +61,7 @@ record UpstreamSample(
             long idleAtMs,
             long inputTimeMs,
             boolean hasRecentInput,
+            long quietSinceMs,
             TopicPartition laggingInput,
             long lag) {
 

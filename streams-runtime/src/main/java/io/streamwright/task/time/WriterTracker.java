@@ -105,6 +105,7 @@ final class WriterTracker {
                 idleAtMs,
                 inputTimeMs,
                 lastInputMs > idleAtMs,
+                quietSinceMs,
                 laggingInput,
                 lag.applyAsLong(laggingInput));
     }

@@ -75,10 +75,14 @@ record FixedWindowing(Windows<?> windows) implements Windowing {
 
     @Override
     public long lastEndMs(long timestamp) {
-        return windows.windowsFor(timestamp).values().stream()
-                .mapToLong(Window::end)
-                .max()
-                .orElse(0);
+        try {
+            return windows.windowsFor(timestamp).values().stream()
+                    .mapToLong(Window::end)
+                    .max()
+                    .orElse(0);
+        } catch (RuntimeException refused) {
+            return 0; // user-defined windows threw for this record before, and the processing handler skipped it
+        }
     }
 
     @Override
