@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator;
 
+import com.google.common.collect.Maps;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
@@ -33,7 +34,12 @@ final class PendingUpdates<K, V> {
     private final ProcessorContext<K, Change<V>> context;
     private final boolean sendsOldValues;
     private final CacheAccounting accounting;
-    private final Map<Object, Pending<K, V>> byKey = new HashMap<>();
+
+    /**
+     * During {@link #emit}, also holds the updates already forwarded. Replacing the map afterwards is cheaper than removing
+     * each of them, which misses the CPU cache.
+     */
+    private Map<Object, Pending<K, V>> byKey = new HashMap<>();
 
     /**
      * The head of the linked list of cached updates, which is ordered by last write; null if there are none. An
@@ -58,8 +64,8 @@ final class PendingUpdates<K, V> {
     void add(Record<K, ?> cause, RowUpdate<K, V> update) {
         Object id = update.after().id();
         Pending<K, V> pending = byKey.get(id);
-        if (pending == null) {
-            pending = new Pending<>(id, Objects.requireNonNull(update.before()));
+        if (pending == null || pending.forwarded) {
+            pending = new Pending<>(Objects.requireNonNull(update.before()));
             byKey.put(id, pending);
             accounting.countCachedUpdate();
         } else {
@@ -90,7 +96,7 @@ final class PendingUpdates<K, V> {
     /** Returns the last forwarded state of a row, given its current state in the store. */
     StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
         Pending<K, V> pending = byKey.get(current.id());
-        return pending == null ? current : pending.before;
+        return pending == null || pending.forwarded ? current : pending.before;
     }
 
     /**
@@ -100,12 +106,27 @@ final class PendingUpdates<K, V> {
      *     may let the transaction commit
      */
     void emit() {
+        if (oldest == null) {
+            return;
+        }
+        try {
+            forwardOldest(byKey.size());
+        } finally {
+            if (oldest == null) {
+                byKey = Maps.newHashMapWithExpectedSize(byKey.size());
+            } else {
+                byKey.values().removeIf(pending -> pending.forwarded);
+            }
+        }
+    }
+
+    private void forwardOldest(int count) {
         StreamsException unreadable = null;
-        for (int due = byKey.size(); due > 0; due--) {
+        for (int due = count; due > 0; due--) {
             Pending<K, V> pending = Objects.requireNonNull(oldest);
-            // Removed first: a join that receives the update must look up the new row.
+            // Marked first: a join that receives the update must look up the new row.
             unlink(pending);
-            byKey.remove(pending.id);
+            pending.forwarded = true;
             if (!pending.after.exists() && !pending.before.exists()) {
                 continue;
             }
@@ -154,20 +175,19 @@ final class PendingUpdates<K, V> {
     }
 
     private static final class Pending<K, V> {
-        private final Object id;
         private final StoredRow<K, V> before;
         private StoredRow<K, V> after;
         /** The key's window, if it has one: a serialized key does not hold the window's end. */
         private @Nullable Window window;
 
         private long timestamp;
+        private boolean forwarded;
         private @Nullable Headers headers;
         private @Nullable RecordMetadata origin;
         private @Nullable Pending<K, V> older;
         private @Nullable Pending<K, V> newer;
 
-        Pending(Object id, StoredRow<K, V> before) {
-            this.id = id;
+        Pending(StoredRow<K, V> before) {
             this.before = before;
             this.after = before;
         }
