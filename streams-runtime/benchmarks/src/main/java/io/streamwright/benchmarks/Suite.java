@@ -204,9 +204,9 @@ final class Suite {
             }
         });
         new Table<>(Workload.INSPECTOR.toString(), results)
-                .median("page open, records/s", "%,.0f", PageCost::open)
                 .median("closed, records/s", "%,.0f", PageCost::closed)
-                .median("open vs closed", "%.2fx", run -> run.open() / run.closed())
+                .median(PageCost.PAGES + " pages open, records/s", "%,.0f", PageCost::open)
+                .median("cost of a page", "%.1f %%", run -> 100 * (1 - run.open() / run.closed()) / PageCost.PAGES)
                 .print(console);
     }
 

@@ -11,14 +11,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Throughput in records per second while the inspector's page refreshes, and while it is closed. The two alternate in
+ * Throughput in records per second with pages of the inspector open, and with none. The two alternate in
  * short slices of one run, because separate runs differ by more than the page costs.
  *
  * @param steps all steps up to the end of the measurement; the committed output must account for them
  */
 public record PageCost(long steps, double open, double closed) {
-    /** The page refreshes every two seconds, so one refresh in each slice is five times its load. */
-    private static final Duration SLICE = Duration.ofMillis(400);
+    /** The number of open pages whose requests are made. */
+    public static final int PAGES = 5;
+
+    /** A page refreshes every two seconds, and an open slice has one refresh. */
+    private static final Duration SLICE = Duration.ofSeconds(2).dividedBy(PAGES);
 
     /** Cancels a steady drift. */
     private static final List<Boolean> ORDER = List.of(true, false, false, true);
