@@ -126,7 +126,8 @@ public final class MetricGroup implements AutoCloseable {
     }
 
     private void add(String name, String description, MetricValueProvider<?> value) {
-        var metric = new MetricName(name, group, description, tags);
+        // Interned, because every task builds the same strings.
+        var metric = new MetricName(name.intern(), group, description.intern(), tags);
         registry.removeMetric(metric);
         registry.addMetric(metric, value);
         names.add(metric);

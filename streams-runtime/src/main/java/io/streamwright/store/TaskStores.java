@@ -408,10 +408,15 @@ public final class TaskStores implements AutoCloseable {
 
     /** Adds the metrics of each store, except for custom stores that wrap no built-in one. */
     public void publishMetrics(MetricGroup task) {
-        for (OpenStore store : stores.values()) {
-            CustomStore custom = customs.get(store.name());
+        publishMetrics(task, stores.keySet());
+    }
+
+    /** Like {@link #publishMetrics(MetricGroup)}, for the named stores only. */
+    public void publishMetrics(MetricGroup task, Collection<String> names) {
+        for (String name : names) {
+            CustomStore custom = customs.get(name);
             if (custom == null || custom.wrapsBuiltIn()) {
-                StoreMetrics.publish(store, view, task);
+                StoreMetrics.publish(named(name), view, task);
             }
         }
     }

@@ -287,7 +287,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
 
     /** Adds the metrics of the global stores. */
     public void publishMetrics(MetricGroup group) {
-        context.stores().publishMetrics(group);
+        context.stores().publishMetrics(group, feeds.keySet());
     }
 
     /** Marks the global stores as restored, so that queries and tasks may read them. */

@@ -52,7 +52,10 @@ abstract class GraphNode {
 
     /** Adds this node's metrics. Only sources and nodes without children measure end-to-end latency (KIP-613). */
     void publishMetrics(MetricGroup node) {
-        node.totalAndRate("process", "records that reached the node", received::count);
+        node.total("process", "records that reached the node", received::count);
+        if (isSource()) { // as in Kafka Streams; a rate for every node would double the metrics of a large topology
+            node.rate("process", "records that reached the node", received::count);
+        }
         if (isSource() || children.length == 0) {
             node.sampleWith(received);
             node.avgMinAndMax("record-e2e-latency", "time in ms from a record's timestamp to this node", ageMs);

@@ -108,6 +108,33 @@ final class AppMetricsTest {
     }
 
     @Test
+    void standbyTask_countsItsUpdates_untilItBecomesActive() throws InterruptedException {
+        try (SharedGroup group = new SharedGroup();
+                AppHarness harness = new AppHarness(directory, group)) {
+            Topology topology = counting(harness);
+            String otherDirectory = directory.resolve("standby").toString();
+            try (StreamsApp standby =
+                    harness.app(topology, harness.settings("num.standby.replicas", "1", "state.dir", otherDirectory))) {
+                try (StreamsApp active = harness.app(topology, harness.settings("num.standby.replicas", "1"))) {
+                    active.start();
+                    assertThat(active.awaitCaughtUp(LONG)).isTrue();
+                    standby.start();
+
+                    await().atMost(LONG).ignoreExceptions().until(() -> number(standby, TASK, "update-total") == 3);
+                    assertThat(number(standby, "stream-state-updater-metrics", "standby-updating-tasks"))
+                            .isEqualTo(1);
+                }
+
+                await().atMost(LONG)
+                        .untilAsserted(() -> assertThat(standby.metrics().keySet())
+                                .filteredOn(metric -> metric.tags().containsKey("task-id"))
+                                .extracting(metric -> metric.tags().get("thread-id"))
+                                .containsOnly("app-worker-1"));
+            }
+        }
+    }
+
+    @Test
     void failureThatIsRetried_countsAsAFailedThread() throws InterruptedException {
         try (AppHarness harness = new AppHarness(directory)) {
             harness.createTopic("in", 1);

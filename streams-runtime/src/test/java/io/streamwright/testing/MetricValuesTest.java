@@ -160,6 +160,16 @@ final class MetricValuesTest {
     }
 
     @Test
+    void globalStore_hasTheMetricsOfAStore() {
+        builder.globalTable("in", Materialized.as("rows"));
+        start();
+
+        in.pipeInput("a", "1");
+
+        assertThat(value(STATE, "estimate-num-keys", "-1_-1")).isEqualTo(BigInteger.ONE);
+    }
+
+    @Test
     void levelDebug_recordsRocksDbStatistics() {
         builder.<String, String>stream("in").groupByKey().count(Materialized.as("rows"));
         start("metrics.recording.level", "DEBUG", "state.memory.max.bytes", "0");
