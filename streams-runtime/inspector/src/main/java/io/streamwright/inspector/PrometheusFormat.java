@@ -7,12 +7,14 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.prometheus.metrics.model.snapshots.PrometheusNaming;
 import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -24,13 +26,12 @@ final class PrometheusFormat {
             .negate()
             .precomputed();
 
-    private static final String COUNTER_SUFFIX = "_total";
+    /** Despite their names, which are those of Kafka Streams, these metrics can fall. */
+    private static final Set<String> NOT_COUNTERS =
+            Set.of("kafka_stream_task_restore_remaining_records_total", "kafka_stream_task_cache_size_bytes_total");
 
-    /** Despite its name, which is that of Kafka Streams, this metric falls as a restore proceeds. */
-    private static final String NOT_A_COUNTER = "kafka_stream_task_restore_remaining_records_total";
-
-    /** Endings that Prometheus reserves for other types than gauges. */
-    private static final Pattern RESERVED = Pattern.compile(".*_(total|count|sum|bucket)");
+    /** Endings that Prometheus reserves for histograms and summaries. */
+    private static final Pattern RESERVED = Pattern.compile(".*_(count|sum)");
 
     private PrometheusFormat() {}
 
@@ -80,29 +81,29 @@ final class PrometheusFormat {
     /** The time series that share a name. */
     private record Family(String name, String help, Map<Labels, Double> values) {
         MetricSnapshot snapshot() {
+            // Drops endings such as _total, as Micrometer does; the writer adds that one again to a counter.
+            String accepted = PrometheusNaming.sanitizeMetricName(name);
             if (isCounter()) {
-                var counter = CounterSnapshot.builder()
-                        .name(name.substring(0, name.length() - COUNTER_SUFFIX.length()))
-                        .help(help);
+                var counter = CounterSnapshot.builder().name(accepted).help(help);
                 values.forEach((labels, value) ->
                         counter.dataPoint(new CounterSnapshot.CounterDataPointSnapshot(value, labels, null, 0)));
                 return counter.build();
             }
-            if (RESERVED.matcher(name).matches()) {
-                var untyped = UnknownSnapshot.builder().name(name).help(help);
+            if (RESERVED.matcher(accepted).matches()) {
+                var untyped = UnknownSnapshot.builder().name(accepted).help(help);
                 values.forEach((labels, value) ->
                         untyped.dataPoint(new UnknownSnapshot.UnknownDataPointSnapshot(value, labels, null)));
                 return untyped.build();
             }
-            var gauge = GaugeSnapshot.builder().name(name).help(help);
+            var gauge = GaugeSnapshot.builder().name(accepted).help(help);
             values.forEach(
                     (labels, value) -> gauge.dataPoint(new GaugeSnapshot.GaugeDataPointSnapshot(value, labels, null)));
             return gauge.build();
         }
 
         private boolean isCounter() {
-            return name.endsWith(COUNTER_SUFFIX)
-                    && !name.equals(NOT_A_COUNTER)
+            return name.endsWith("_total")
+                    && !NOT_COUNTERS.contains(name)
                     && values.values().stream().allMatch(value -> value >= 0);
         }
     }

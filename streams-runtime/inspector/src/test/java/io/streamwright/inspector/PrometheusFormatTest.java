@@ -32,9 +32,9 @@ final class PrometheusFormatTest {
                         # HELP kafka_stream_task_process_total Help.
                         # TYPE kafka_stream_task_process_total counter
                         kafka_stream_task_process_total{task_id="0_1"} 7.0
-                        # HELP kafka_stream_task_restore_remaining_records_total Help.
-                        # TYPE kafka_stream_task_restore_remaining_records_total untyped
-                        kafka_stream_task_restore_remaining_records_total{task_id="0_1"} 3.0
+                        # HELP kafka_stream_task_restore_remaining_records Help.
+                        # TYPE kafka_stream_task_restore_remaining_records gauge
+                        kafka_stream_task_restore_remaining_records{task_id="0_1"} 3.0
                         """);
     }
 

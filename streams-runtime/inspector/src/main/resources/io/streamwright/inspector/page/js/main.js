@@ -1,7 +1,9 @@
 // Switches between the views, and refreshes the visible one.
 //
-// A view is a module that exports `refresh(status)`, which is called at every poll, and optionally
-// `open(parameters)`, which is called when it is navigated to.
+// A view is a module that exports any of these functions:
+//   open(parameters)  called when it is navigated to
+//   observe(status)   called at every poll
+//   refresh(status)   called at every poll while it is visible
 
 import {get} from './api.js';
 import {byId, patch, pill, setText} from './dom.js';
@@ -49,7 +51,8 @@ async function poll() {
   try {
     lastStatus = await get('status');
     showHeader(lastStatus);
-    await view.refresh(lastStatus);
+    VIEWS.forEach(each => each.observe?.(lastStatus));
+    await view.refresh?.(lastStatus);
     showBanner(lastStatus.readiness.ok ? '' : `Not ready. ${lastStatus.readiness.reason}`, false);
   } catch (error) {
     const since = lastStatus ? ` since ${clock(lastStatus.timeMs)}` : '';

@@ -55,7 +55,7 @@ export class Plot {
       width: 300,
       height: HEIGHT,
       ms: 1,
-      padding: [8, 10, 0, 0],
+      padding: [8, 24, 0, 0],
       legend: {show: false},
       cursor: {y: false, drag: {x: false}},
       hooks: {setCursor: [chart => this.#showHeadline(chart.cursor.idx)]},

@@ -1,5 +1,6 @@
 import {element} from './dom.js';
 
+const SCROLLBAR_WIDTH = 18;
 const MAX_SCALE = 1.5;
 const MIN_SCALE = 0.05;
 /** Below this scale the details of a box are unreadable. */
@@ -49,11 +50,11 @@ export class Viewport {
     box.scrollIntoView({block: place, inline: place});
   }
 
-  /** Prefers readable details with some scrolling to a complete view without them. */
+  /** Shows the whole graph if its details stay readable, and otherwise its whole width. */
   #firstScale() {
     const fitting = this.#fittingScale();
-    const fittingWidth = Math.min(1, this.#container.clientWidth / (this.#size.width + 24));
-    return fitting < DETAIL_SCALE && fittingWidth >= DETAIL_SCALE ? fittingWidth : Math.max(fitting, MIN_FIRST_SCALE);
+    const fittingWidth = Math.min(1, (this.#container.clientWidth - SCROLLBAR_WIDTH) / this.#size.width);
+    return fitting >= DETAIL_SCALE ? fitting : Math.max(fittingWidth, MIN_FIRST_SCALE);
   }
 
   #fittingScale() {

@@ -61,8 +61,6 @@ export async function open(parameters) {
   }
 }
 
-export function refresh() {}
-
 function showForms(hasTopics, hasStores, notice) {
   byId('tail-card').hidden = !hasTopics;
   byId('lookup-card').hidden = !hasStores;

@@ -36,9 +36,12 @@ export function open(parameters) {
   filter.value = parameters.get('filter') ?? '';
 }
 
-export function refresh(latest) {
+export function observe(latest) {
   status = latest;
   rates.update(status.tasks.map(task => [task.id, task.records]));
+}
+
+export function refresh() {
   render();
 }
 
