@@ -51,6 +51,12 @@ public final class Terminal implements AutoCloseable {
         assertThat(output).content(UTF_8).contains(text);
     }
 
+    /** Sends SIGTERM, which has the effect of Ctrl-C, and waits for the process to exit. */
+    public void stop() {
+        process.destroy();
+        await().atMost(Duration.ofSeconds(90)).until(() -> !process.isAlive());
+    }
+
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();

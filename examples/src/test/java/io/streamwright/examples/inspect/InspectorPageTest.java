@@ -1,0 +1,221 @@
+package io.streamwright.examples.inspect;
+
+import static io.streamwright.examples.inspect.Browser.eventually;
+import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.examples.Terminal;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.Record;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.Stores;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** The inspector's page in a real browser. The screenshots are saved under {@code target/screenshots}. */
+@Tag("process")
+final class InspectorPageTest {
+    private static final String MARKUP = "<img src=x onerror=alert(1)><b>\"'&amp;</b>";
+
+    private static Browser browser;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void startBrowser() {
+        browser = new Browser();
+    }
+
+    @AfterAll
+    static void stopBrowser() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
+
+    private static String urlOf(Terminal example) throws IOException {
+        example.awaitOutput("inspector: http");
+        Matcher url = Pattern.compile("inspector: (http\\S+)").matcher(example.output());
+        assertThat(url.find()).isTrue();
+        return url.group(1);
+    }
+
+    private static void showView(String name) {
+        browser.find("nav a[href='#" + name + "']").click();
+    }
+
+    @Test
+    void ledger_showsItsGraphAndGrowingCounters() throws IOException {
+        try (Terminal ledger = new Terminal(directory, "ledger --inspect --payments 100000000 --data ledger")) {
+            browser.open(urlOf(ledger));
+
+            eventually(() -> assertThat(debited()).isPositive());
+            long before = debited();
+            eventually(() -> {
+                assertThat(debited()).isGreaterThan(before);
+                assertThat(browser.texts(".flowing .name")).contains("debit", "credit");
+                assertThat(browser.texts("#throughput .value")).noneMatch(value -> value.matches("0|–"));
+            });
+            assertThat(browser.texts(".operator .name"))
+                    .containsExactly("requested", "debit", "credited", "credit", "accepted", "rejected", "credits");
+            assertThat(browser.texts(".operator .line")).allMatch(line -> line.startsWith("LedgerTopology.java:"));
+            assertThat(browser.texts(".topic .name"))
+                    .containsExactlyInAnyOrder("payments", "credits", "accepted", "rejected");
+            browser.screenshot("ledger");
+            assertThat(browser.consoleErrors()).isEmpty();
+
+            showView("data");
+            eventually(() -> assertThat(browser.find("#data-notice").getText()).contains("inspect.show.data=true"));
+        }
+        eventually(() -> assertThat(browser.find("#banner").getText()).startsWith("No update since"));
+    }
+
+    private static long debited() {
+        return browser.texts(".operator[title='debit'] .total").stream()
+                .mapToLong(text -> Long.parseLong("0" + text.replaceAll("\\D", "")))
+                .sum();
+    }
+
+    @Test
+    void handlers_showsEachCategoryWithItsDecision() throws IOException {
+        try (Terminal handlers = new Terminal(directory, "handlers --inspect --data handlers")) {
+            handlers.awaitOutput("press Ctrl-C");
+            browser.open(urlOf(handlers) + "#errors");
+
+            eventually(() -> assertThat(String.join("\n", browser.texts("#errors tbody tr")))
+                    .contains(
+                            "0_1\tPRODUCER_RETRIABLE\tRETRY\t3\trecovered",
+                            "0_2\tPRODUCER_REFRESH_RETRIABLE\tRETRY\t2\trecovered",
+                            "0_3\tABORTABLE\tABORT_AND_REWIND\t1\trecovered",
+                            "0_4\tAPPLICATION_RECOVERABLE\tREINITIALIZE\t1\trecovered",
+                            "0_5\tINVALID_CONFIGURATION\tSHUTDOWN_CLIENT\t1"));
+            assertThat(browser.texts("#health .pill")).containsExactly("ERROR", "not live", "not ready");
+            browser.screenshot("handlers");
+            assertThat(browser.consoleErrors()).isEmpty();
+
+            handlers.stop();
+            assertThat(handlers.output()).contains("ok: ");
+        }
+    }
+
+    @Test
+    void twoHundredTasksAndAHundredOperators_canBeSearched() throws IOException, InterruptedException {
+        Map<String, String> records =
+                IntStream.range(0, 500).boxed().collect(toMap(key -> "key-" + key, key -> "value"));
+        try (SampleApp large = new SampleApp(largeTopology(), "memory:large", 20, directory, Map.of())) {
+            large.awaitCaughtUp();
+            browser.open(large.url());
+
+            eventually(() -> {
+                large.write(records);
+                assertThat(browser.texts(".operator.flowing")).hasSizeGreaterThanOrEqualTo(100);
+            });
+            browser.screenshot("large-overview");
+            browser.find("#graph-search").sendKeys("latest-7", Keys.ENTER);
+            assertThat(browser.find("#details").getText()).contains("latest-7", "InspectorPageTest.java:");
+            browser.screenshot("large-search");
+
+            showView("operators");
+            eventually(() -> assertThat(browser.texts("#operators tbody tr")).hasSizeGreaterThanOrEqualTo(100));
+            browser.screenshot("large-operators");
+
+            showView("tasks");
+            eventually(() -> assertThat(browser.texts("#tasks tbody tr")).hasSize(200));
+            browser.screenshot("large-tasks");
+            browser.find("#task-filter").sendKeys("3_");
+            assertThat(browser.texts("#tasks tbody tr")).hasSize(20).allMatch(row -> row.startsWith("3_"));
+            assertThat(browser.consoleErrors()).isEmpty();
+        }
+    }
+
+    /** Returns ten sub-topologies: one that reads the input, and three branches of three. */
+    private static Topology largeTopology() {
+        StreamsBuilder builder = new StreamsBuilder();
+        KStream<String, String> input = builder.stream("in");
+        for (int branch = 0; branch < 3; branch++) {
+            KStream<String, String> stream = input;
+            for (int stage = 0; stage < 3; stage++) {
+                stream = stream.groupBy((key, value) -> key)
+                        .reduce(
+                                (old, value) -> value,
+                                Materialized.as(Stores.inMemoryKeyValueStore("latest-" + (3 * branch + stage))))
+                        .toStream()
+                        .filter((key, value) -> !key.isEmpty())
+                        .mapValues(value -> value.strip())
+                        .peek((key, value) -> {})
+                        .filterNot((key, value) -> value.isEmpty())
+                        .mapValues(value -> value.trim());
+            }
+            stream.to("out");
+        }
+        return builder.build();
+    }
+
+    @Test
+    void markupInNamesDataAndErrors_staysText() throws IOException, InterruptedException {
+        Topology topology = new Topology()
+                .addSource("read", "in")
+                .addProcessor(MARKUP, KeepOrFail::new, "read")
+                .addStateStore(
+                        Stores.keyValueStoreBuilder(
+                                Stores.inMemoryKeyValueStore("values"), Serdes.String(), Serdes.String()),
+                        MARKUP);
+        try (SampleApp sample = new SampleApp(topology, "memory:markup", 1, directory, Map.of(MARKUP, MARKUP))) {
+            sample.write(Map.of(MARKUP, MARKUP, "fail", MARKUP));
+            sample.awaitCaughtUp();
+            browser.open(sample.url());
+
+            assertShownAsText(".operator .name");
+            browser.find(".operator:has(.store)").click();
+            assertShownAsText("#details dd");
+            showView("operators");
+            assertShownAsText("#operators td");
+            showView("errors");
+            assertShownAsText("#errors td");
+            showView("settings");
+            assertShownAsText("#settings td");
+            showView("data");
+            eventually(() -> assertThat(browser.texts("#lookup-form")).isNotEmpty());
+            browser.find("#lookup-form input").sendKeys(MARKUP, Keys.ENTER);
+            assertShownAsText("#lookup td");
+            browser.find("#tail-form button").click();
+            assertShownAsText("#tail td:nth-child(4)");
+            assertShownAsText("#tail td:nth-child(5)");
+            browser.screenshot("markup");
+            assertThat(browser.consoleErrors()).isEmpty();
+        }
+    }
+
+    private static void assertShownAsText(String selector) {
+        eventually(() -> assertThat(browser.texts(selector)).anyMatch(text -> text.contains(MARKUP)));
+        assertThat(browser.texts("main img, main b")).isEmpty();
+    }
+
+    /** Stores each record, but fails on the key "fail" with the value as its message. */
+    private static final class KeepOrFail extends ContextualProcessor<String, String, Void, Void> {
+        @Override
+        public void process(Record<String, String> record) {
+            if (record.key().equals("fail")) {
+                throw new IllegalArgumentException(record.value());
+            }
+            KeyValueStore<String, String> values = context().getStateStore("values");
+            values.put(record.key(), record.value());
+        }
+    }
+}
