@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 public class JoinWindows extends Windows<Window> {
 
     /**
-     * How much earlier than a left record a matching right record may be, in ms; if negative, how much later it must
-     * be.
+     * A right record matches only if its timestamp is at least the left record's minus this many ms, which may be
+     * negative.
      */
     public final long beforeMs;
 
     /**
-     * How much later than a left record a matching right record may be, in ms; if negative, how much earlier it must
-     * be.
+     * A right record matches only if its timestamp is at most the left record's plus this many ms, which may be
+     * negative.
      */
     public final long afterMs;
 

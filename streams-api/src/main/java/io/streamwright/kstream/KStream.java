@@ -173,23 +173,24 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
      */
     KStream<K, V> peek(ForeachAction<? super K, ? super V> action, Named named);
 
-    /** Deduplicates by key, forwarding only the first record within the time window. */
+    /** Drops each record whose timestamp is within {@code window} of a forwarded record with the same key. */
     default KStream<K, V> distinct(Duration window) {
         return distinct(window, Named.unnamed());
     }
 
-    /** Deduplicates by key, forwarding only the first record within the time window. */
+    /** Drops each record whose timestamp is within {@code window} of a forwarded record with the same key. */
     default KStream<K, V> distinct(Duration window, Named named) {
         return distinct(window, named, Materialized.with(null, null));
     }
 
-    /** Deduplicates by key, forwarding only the first record within the time window. */
+    /** Drops each record whose timestamp is within {@code window} of a forwarded record with the same key. */
     default KStream<K, V> distinct(Duration window, Materialized<K, byte[], WindowStore<Bytes, byte[]>> materialized) {
         return distinct(window, Named.unnamed(), materialized);
     }
 
     /**
-     * Deduplicates by key, forwarding only the first record within the time window. This is a Streamwright extension.
+     * Drops each record whose timestamp is within {@code window} of a forwarded record with the same key. This is a
+     * Streamwright extension.
      *
      * <p>A record is a duplicate if its timestamp is within {@code window}, inclusive and in either direction, of a
      * forwarded record with the same key. "First" refers to arrival order, and dropped records do not extend the
@@ -213,13 +214,13 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         throw new UnsupportedOperationException(getClass().getName() + " does not implement distinct");
     }
 
-    /** Deduplicates by an extracted id, forwarding only the first record within the time window. */
+    /** Drops each record whose id is null, or that is within {@code window} of a forwarded record with the same id. */
     default <I extends @Nullable Object> KStream<K, V> distinct(
             Duration window, KeyValueMapper<? super K, ? super V, ? extends I> identity) {
         return distinct(window, identity, Materialized.with(null, null));
     }
 
-    /** Deduplicates by an extracted id, forwarding only the first record within the time window. */
+    /** Drops each record whose id is null, or that is within {@code window} of a forwarded record with the same id. */
     default <I extends @Nullable Object> KStream<K, V> distinct(
             Duration window,
             KeyValueMapper<? super K, ? super V, ? extends I> identity,

@@ -29,11 +29,11 @@ public interface GroupParticipant {
     Map<String, byte[]> lead(Map<String, byte[]> members);
 
     /**
-     * Returns the partitions that each member reads, by member id; called on the group leader after {@link #lead}. The
-     * log shows them to its admin tools, and does not act on them.
+     * Returns the partitions that each member reads, by member id; called on the group leader after {@link #lead}. They
+     * appear in tools such as {@code kafka-consumer-groups}, and do not decide what a member reads.
      *
      * @param members the argument of {@code lead}
-     * @param assignments its result
+     * @param assignments the result of {@code lead}
      */
     default Map<String, Set<TopicPartition>> owners(Map<String, byte[]> members, Map<String, byte[]> assignments) {
         return Map.of();

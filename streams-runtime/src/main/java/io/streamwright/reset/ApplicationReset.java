@@ -152,8 +152,8 @@ public final class ApplicationReset {
     }
 
     /**
-     * Resets the application. The exceptions below leave everything unchanged. After any other failure the reset may be
-     * incomplete, and must be repeated before the application starts.
+     * Resets the application. If it throws one of the exceptions listed here, nothing was changed. After any other
+     * failure the reset may be incomplete, and must be repeated before the application starts.
      *
      * @return the changes made
      * @throws GroupMaxSizeReachedException if an instance is running, or recently stopped without leaving the group

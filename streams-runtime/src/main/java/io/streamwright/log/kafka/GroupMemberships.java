@@ -159,7 +159,10 @@ final class GroupMemberships implements AutoCloseable {
         taken.values().forEach(entry -> entry.membership.ifPresent(KafkaMembership::close));
     }
 
-    /** The resources of one membership, set by the joining thread. */
+    /**
+     * The static identity and the group consumer of one member. They are set as joining proceeds, so that closing the
+     * client from another thread releases those that exist.
+     */
     private static final class Membership {
         private final AtomicBoolean left = new AtomicBoolean();
         // Volatile: read by the thread that closes the client.

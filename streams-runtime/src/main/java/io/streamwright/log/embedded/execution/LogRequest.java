@@ -4,7 +4,7 @@ import org.apache.kafka.common.KafkaException;
 
 /** A client request to the log's loop. Immutable except for its response future, which the loop completes. */
 public interface LogRequest {
-    /** The size that a request without records counts towards the byte limit of the log's request queue. */
+    /** The nominal size of a request without records, for the byte limit of the request queue. */
     int SMALL_BYTES = 256;
 
     /** Executes the request and queues its response in the current iteration. Called by the loop, in arrival order. */
