@@ -67,7 +67,7 @@ final class RocksDbMetrics implements AutoCloseable {
     /** Adds the metrics of the store in a column family. */
     void publish(ColumnFamilyHandle family, MetricGroup store) {
         for (String name : PROPERTIES) {
-            // BigInteger, because programs written for Kafka Streams cast to it.
+            // BigInteger, because applications written for Kafka Streams cast to it.
             store.gauge(name, "The RocksDB property " + name, () -> BigInteger.valueOf(property(family, name)));
         }
         publishStatistics(store);

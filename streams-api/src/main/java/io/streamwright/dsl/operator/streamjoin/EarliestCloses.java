@@ -7,7 +7,8 @@ import java.util.WeakHashMap;
 
 /**
  * Remembers the earliest stream time at which an unmatched record of a left or outer stream-stream join may become due,
- * so that the store of those records is not scanned sooner. Both sides of a join share it.
+ * so that the store of those records is not scanned sooner. It also counts those records, so that the task's status
+ * needs no scan. Both sides of a join share it.
  *
  * <p>Thread-safe: a synchronized map with one lower bound per store. Each bound is confined to the thread of its
  * store's task, and is garbage-collected with the store.
@@ -25,6 +26,11 @@ final class EarliestCloses {
      */
     static final class EarliestClose {
         private long closeMs = Long.MIN_VALUE;
+
+        /** The highest timestamp when the store was opened. Entries up to it may have existed then, and are not counted. */
+        private long uncountedUpToMs;
+
+        private long entries;
 
         /** Returns whether the join window of any unmatched record may have closed before {@code streamTimeMs}. */
         boolean isBefore(long streamTimeMs) {
@@ -47,12 +53,32 @@ final class EarliestCloses {
             closeMs = newCloseMs;
         }
 
+        /** Counts a store entry with this timestamp as added (1) or removed (-1). */
+        void count(long timestamp, int change) {
+            if (timestamp > uncountedUpToMs) {
+                entries += change;
+            }
+        }
+
         /**
-         * Resets the earliest close time to unknown, so that the next check scans the unmatched records. Needed after
-         * an aborted transaction.
+         * Returns an upper bound for the timestamps of the unmatched records; negative if there are certainly none.
+         *
+         * @param observedMs the highest timestamp that the join has seen
          */
-        void forget() {
+        long newestUnmatchedMs(long observedMs) {
+            return entries > 0 ? observedMs : uncountedUpToMs;
+        }
+
+        /**
+         * Resets the earliest close time to unknown, so that the next check scans the unmatched records, and restarts
+         * the count. Needed after an aborted transaction.
+         *
+         * @param observedMs the highest timestamp that the join has seen; negative if none
+         */
+        void forget(long observedMs) {
             closeMs = Long.MIN_VALUE;
+            uncountedUpToMs = observedMs;
+            entries = 0;
         }
     }
 }

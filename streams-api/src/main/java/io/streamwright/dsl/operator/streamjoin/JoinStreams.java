@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator.streamjoin;
 
-import com.google.common.math.LongMath;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
@@ -12,7 +11,6 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.WindowStoreIterator;
 import io.streamwright.topology.OperatorClock;
-import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,12 +71,9 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
                 timeMs ->
                         Math.min(bounds.firstOpenMs(JoinSide.LEFT, timeMs), bounds.firstOpenMs(JoinSide.RIGHT, timeMs)),
                 this::emitUnmatched);
-        clock.holdsResultsUntil(newestMs -> Arrays.stream(JoinSide.values())
-                .filter(bounds::keeps)
-                .mapToLong(kept -> LongMath.saturatedAdd(bounds.closeMs(kept, newestMs), 1))
-                .max()
-                .orElse(OperatorClock.NONE));
-        opened = new Opened<>(others, PendingRecords.open(context, pending, bounds, clock));
+        PendingRecords<K, V1, V2> unmatched = PendingRecords.open(context, pending, bounds, clock, observedMs);
+        clock.holdsResultsUntil(unmatched::dueMs);
+        opened = new Opened<>(others, unmatched);
     }
 
     private void emitUnmatched() {

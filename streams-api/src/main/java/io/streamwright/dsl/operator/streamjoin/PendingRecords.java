@@ -1,11 +1,13 @@
 package io.streamwright.dsl.operator.streamjoin;
 
+import com.google.common.math.LongMath;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.streamjoin.EarliestCloses.EarliestClose;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.topology.OperatorClock;
+import java.util.Arrays;
 import java.util.Objects;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
@@ -58,10 +60,14 @@ final class PendingRecords<K, V1, V2> {
     }
 
     static <K, V1, V2> PendingRecords<K, V1, V2> open(
-            ProcessorContext<?, ?> context, PendingStore<K, V1, V2> described, JoinBounds bounds, OperatorClock clock) {
+            ProcessorContext<?, ?> context,
+            PendingStore<K, V1, V2> described,
+            JoinBounds bounds,
+            OperatorClock clock,
+            long observedMs) {
         KeyValueStore<Bytes, byte[]> store = context.getStateStore(described.name());
         EarliestClose earliestClose = described.closes().of(store);
-        earliestClose.forget(); // an abort may have invalidated the bound
+        earliestClose.forget(observedMs); // an abort may have invalidated the bound
         String serdeTopic = context.applicationId() + "-" + described.name() + "-changelog";
         return new PendingRecords<>(store, earliestClose, bounds, clock, serdeTopic, Serdes.of(context, described));
     }
@@ -70,12 +76,26 @@ final class PendingRecords<K, V1, V2> {
         return clock;
     }
 
+    /** Returns a stream time by which all unmatched records are emitted, or {@link OperatorClock#NONE} if there are none. */
+    long dueMs(long observedMs) {
+        long newestMs = earliestClose.newestUnmatchedMs(observedMs);
+        return Arrays.stream(JoinSide.values())
+                .filter(side -> newestMs >= 0 && bounds.keeps(side))
+                .mapToLong(side -> LongMath.saturatedAdd(bounds.closeMs(side, newestMs), 1))
+                .max()
+                .orElse(OperatorClock.NONE);
+    }
+
     /** Stores a record that has no match yet. */
     void add(JoinSide side, K key, Object value, long timestamp) {
         Bytes stored = key(side, key, timestamp);
         byte[] bytes = serdes.values(side).serializer().serialize(serdeTopic, value);
         if (bytes != null) {
-            store.put(stored, PendingValues.with(store.get(stored), side, bytes));
+            byte[] earlier = store.get(stored);
+            store.put(stored, PendingValues.with(earlier, side, bytes));
+            if (earlier == null) {
+                earliestClose.count(timestamp, 1);
+            }
             earliestClose.lower(bounds.closeMs(side, timestamp));
         }
     }
@@ -85,6 +105,7 @@ final class PendingRecords<K, V1, V2> {
         Bytes stored = key(side, key, timestamp);
         if (store.get(stored) != null) {
             store.put(stored, null);
+            earliestClose.count(timestamp, -1);
         }
     }
 
@@ -123,6 +144,7 @@ final class PendingRecords<K, V1, V2> {
                         return;
                     }
                     store.put(entry.key, null);
+                    earliestClose.count(pending.timestamp(), -1);
                     pass(pending, entry.value, receiver);
                 }
             }
