@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Says what a task waits for, given an {@link Observation}.
+ * Derives the reason why a task waits from an {@link Observation}.
  *
  * <p>Several causes often hold at once: during an outage, a task also has no input and its windows wait for time. The
  * checks therefore run from the most basic cause to the most harmless, and the first that applies gives the sentence.
@@ -119,7 +119,7 @@ final class Diagnosis {
             return stopped(id, stage);
         }
         Optional<Wait> heldUp = fullDisk(task)
-                .or(this::outage)
+                .or(() -> status != null && commitsDespiteOutage(status) ? Optional.empty() : outage())
                 .or(() -> restore(seen.restoresOf(task.spec())))
                 .or(() -> longTurn(task));
         if (heldUp.isEmpty() && stage != Stage.CLOSING && !services.supervisor().isActive()) {
@@ -168,8 +168,20 @@ final class Diagnosis {
         }
         return found(
                 Kind.BROKER,
-                "Waits for the brokers at " + services.settings().logAddress() + ", which have not answered for "
+                "Waits for the brokers at " + services.settings().logAddress()
+                        + ", of which at least one has not responded for "
                         + duration(seen.outageMs().getAsLong()) + ".");
+    }
+
+    /** Returns whether the task still commits regularly, which shows that an outage spares its partitions. */
+    private boolean commitsDespiteOutage(TaskStatus status) {
+        long outageMs = seen.outageMs().orElse(0);
+        long intervalMs = services.settings().task().commitIntervalMs();
+        return status.transactions()
+                .lastCommit()
+                .map(commit -> seen.nowMs() - commit.atMs() + commit.latencyMs())
+                .filter(sentAgoMs -> sentAgoMs < outageMs && sentAgoMs - LogProbe.OUTAGE_AFTER_MS < intervalMs)
+                .isPresent();
     }
 
     private Optional<Wait> restore(List<Restore> restores) {

@@ -29,7 +29,7 @@ final class ErrorTimeline implements ErrorListener, FaultListener {
 
     static final int MAX_EVENTS = 500;
 
-    /** An error is a repetition if a like one occurred at most this long before. */
+    /** An error is a repetition if one with the same {@link Pattern} occurred at most this long before. */
     static final long REPETITION_MS = 60_000;
 
     private static final int MAX_MESSAGE_CHARS = 1_000;
@@ -203,7 +203,7 @@ final class ErrorTimeline implements ErrorListener, FaultListener {
         return entries.stream().map(Entry::event).toList();
     }
 
-    /** What like errors have in common. */
+    /** The properties that must be equal for an error to count as a repetition. */
     private record Pattern(
             Optional<TaskId> task,
             Source source,

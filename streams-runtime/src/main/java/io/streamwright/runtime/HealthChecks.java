@@ -31,7 +31,7 @@ final class HealthChecks {
         if (seen.outageMs().isPresent()) {
             return new Health(
                     false,
-                    "The brokers have not answered for "
+                    "At least one broker has not responded for "
                             + Wording.duration(seen.outageMs().getAsLong()) + ".");
         }
         List<Restore> restores = seen.restores();

@@ -8,11 +8,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ends of the partitions that an instance reads, as last seen by the {@link LogProbe}.
+ * The end offsets of the partitions that an instance reads, as last seen by the {@link LogProbe}.
  *
  * @param stable the last stable offsets, at which read-committed readers stop
  * @param end the high watermarks
- * @param blocks the partitions whose last stable offset has stayed below the high watermark since the look-up before
+ * @param blocks the partitions whose last stable offset has stayed below the high watermark since the previous look-up
  */
 record LogOffsets(Map<TopicPartition, Long> stable, Map<TopicPartition, Long> end, Map<TopicPartition, Block> blocks) {
 

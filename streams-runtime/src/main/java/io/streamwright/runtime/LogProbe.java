@@ -17,15 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks up the ends of an instance's partitions in the background. That shows what workers cannot: the lag of
- * partitions that they do not fetch, the open transactions that they wait for, and an outage, during which a consumer
- * merely returns no records.
+ * Requests the high watermarks and last stable offsets of an instance's partitions in the background, in order to
+ * measure lag and to detect open transactions and broker outages. A worker's consumer cannot provide this: it does not
+ * update the lag of paused partitions, and its polls are equally empty whether a partition has no new records, is
+ * blocked by an open transaction or is unreachable.
  *
  * <p>Thread-safe. The lock is never held during a call to the log. Times are milliseconds of a monotonic clock.
  */
 final class LogProbe {
 
-    /** How long a look-up may go unanswered before the log counts as unreachable. */
+    /** How long a request may wait for its response before that counts as an outage. */
     static final long OUTAGE_AFTER_MS = 3_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(LogProbe.class);
@@ -33,7 +34,7 @@ final class LogProbe {
     private static final long WATCHED_INTERVAL_MS = 1_000;
     private static final long UNWATCHED_INTERVAL_MS = 10_000;
 
-    /** How long after a reading of the results the shorter interval applies. */
+    /** How long after a call of {@link #watch} the shorter interval applies. */
     private static final long WATCHED_FOR_MS = 60_000;
 
     private static final long NEVER = Long.MIN_VALUE;
@@ -43,7 +44,7 @@ final class LogProbe {
     private LogOffsets offsets = LogOffsets.NONE;
     private long watchedUntilMs = NEVER;
     private long lastEndedMs = NEVER;
-    private long unansweredSinceMs = NEVER;
+    private long waitingSinceMs = NEVER;
     private boolean lookingUp;
     private boolean identifying;
 
@@ -54,15 +55,18 @@ final class LogProbe {
         this.clock = clock;
     }
 
-    /** Returns the latest results, and has them refreshed more often for a while. */
-    synchronized LogOffsets offsets() {
+    /** For the next minute, makes look-ups more frequent and finds the transactional ids of open transactions. */
+    synchronized void watch() {
         watchedUntilMs = clock.monotonicMs() + WATCHED_FOR_MS;
+    }
+
+    synchronized LogOffsets offsets() {
         return offsets;
     }
 
-    /** Returns for how long the log has not responded; empty if it is reachable. */
+    /** Returns for how long at least one broker has not responded; empty if there is no outage. */
     synchronized OptionalLong outageMs() {
-        long silentMs = unansweredSinceMs == NEVER ? 0 : clock.monotonicMs() - unansweredSinceMs;
+        long silentMs = waitingSinceMs == NEVER ? 0 : clock.monotonicMs() - waitingSinceMs;
         return silentMs >= OUTAGE_AFTER_MS ? OptionalLong.of(silentMs) : OptionalLong.empty();
     }
 
@@ -73,26 +77,26 @@ final class LogProbe {
     }
 
     /**
-     * Starts a look-up on the log's executor for blocking calls. Call it only if one {@link #isDue}.
+     * Starts a look-up on the log's executor for blocking calls. Call it only if {@link #isDue} is true.
      *
      * @param positions the partitions to look up, each with the next offset that its reader needs
      */
     void start(LogClient log, Map<TopicPartition, Long> positions) {
         synchronized (this) {
             lookingUp = true;
-            unansweredSinceMs = unansweredSinceMs == NEVER ? clock.monotonicMs() : unansweredSinceMs;
+            waitingSinceMs = waitingSinceMs == NEVER ? clock.monotonicMs() : waitingSinceMs;
         }
         log.blockingCalls().execute(() -> lookUp(log, positions));
     }
 
     private void lookUp(LogClient log, Map<TopicPartition, Long> positions) {
-        boolean answered = true;
+        boolean responded = true;
         try {
             Map<TopicPartition, Long> end = log.topics().endOffsets(positions.keySet());
             List<TopicPartition> unread = end.keySet().stream()
                     .filter(partition -> positions.getOrDefault(partition, 0L) < end.getOrDefault(partition, 0L))
                     .toList();
-            answeredSoFar();
+            restartWait();
             Map<TopicPartition, Long> stable = new HashMap<>(end);
             stable.putAll(log.topics().stableOffsets(unread));
             if (update(stable, end)) {
@@ -101,20 +105,20 @@ final class LogProbe {
         } catch (RuntimeException e) {
             // Tasks meet and report the errors that matter to them.
             LOG.debug("cannot look up the end offsets", e);
-            answered = !(e instanceof RetriableException) || e instanceof UnknownTopicOrPartitionException;
+            responded = !(e instanceof RetriableException) || e instanceof UnknownTopicOrPartitionException;
         } finally {
-            ended(answered);
+            ended(responded);
         }
     }
 
-    private synchronized void answeredSoFar() {
-        unansweredSinceMs = clock.monotonicMs();
+    private synchronized void restartWait() {
+        waitingSinceMs = clock.monotonicMs();
     }
 
-    private synchronized void ended(boolean answered) {
+    private synchronized void ended(boolean responded) {
         lookingUp = false;
         lastEndedMs = clock.monotonicMs();
-        unansweredSinceMs = answered ? NEVER : unansweredSinceMs;
+        waitingSinceMs = responded ? NEVER : waitingSinceMs;
     }
 
     /** Stores the result of a look-up, and returns whether the caller must {@link #identify} a new block. */
@@ -132,7 +136,7 @@ final class LogProbe {
         offsets = new LogOffsets(stable, end, blocks);
         Map<TopicPartition, Long> blocked = new HashMap<>();
         blocks.forEach((partition, block) -> blocked.put(partition, block.offset()));
-        // Listing transactions is expensive on a large cluster: once for each block, and only if somebody looks.
+        // Listing transactions is expensive on a large cluster: once for each block, and only while watched.
         if (identifying
                 || clock.monotonicMs() >= watchedUntilMs
                 || searched.entrySet().containsAll(blocked.entrySet())) {

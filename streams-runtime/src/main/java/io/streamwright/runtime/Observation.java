@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * Everything that an instance's threads had published about their progress at one moment.
  *
  * @param nowMs the moment by the monotonic clock
- * @param outageMs for how long the log has not responded; empty if it is reachable
+ * @param outageMs for how long at least one broker has not responded; empty if there is no outage
  * @param restores the restores of all stores
  * @param globalRestores those of global stores
  */
@@ -36,7 +36,7 @@ record Observation(
                 services.clock().nowMs(),
                 board.openTasks(),
                 board.snapshot().statuses(),
-                board.offsets(),
+                board.probe().offsets(),
                 board.probe().outageMs(),
                 restores,
                 restores.stream()

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What an instance's threads publish about their progress: the status of each local task, the log's offsets and errors.
+ * Holds the latest status of each local task, the end offsets of its partitions, and the instance's recent errors.
  *
  * <p>Thread-safe. The lock is taken once per batch of work, never per record.
  */
@@ -46,11 +46,6 @@ final class StatusBoard {
 
     LogProbe probe() {
         return probe;
-    }
-
-    /** Returns the latest known ends of the partitions that local tasks read. */
-    LogOffsets offsets() {
-        return probe.offsets();
     }
 
     ErrorTimeline errors() {
@@ -98,7 +93,8 @@ final class StatusBoard {
         if (status == null || status.positions().isEmpty()) {
             return Double.NaN;
         }
-        LogOffsets ends = offsets();
+        probe.watch();
+        LogOffsets ends = probe.offsets();
         double sum = 0;
         for (Map.Entry<TopicPartition, Long> consumed : status.positions().entrySet()) {
             OptionalLong lag = ends.lag(consumed.getKey(), consumed.getValue());

@@ -330,6 +330,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      */
     public InstanceStatus status() {
         State state = state();
+        board.probe().watch();
         var reports = new TaskReports(services(settings));
         List<TaskReport> tasks = reports.all();
         Observation seen = reports.observation();

@@ -28,7 +28,7 @@ public record Wait(Kind kind, String sentence) {
         RESTORE,
         /** The task starts when the global stores are restored. */
         GLOBAL_RESTORE,
-        /** The log does not respond. */
+        /** A broker does not respond, or a partition has no leader. */
         BROKER,
         /** The task is opening its transactional id, or its commit or abort takes long. */
         TRANSACTION,

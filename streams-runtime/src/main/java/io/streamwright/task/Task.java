@@ -94,7 +94,7 @@ public final class Task {
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
 
-    /** The event time as last published, which takes too long to work out after every turn. */
+    /** Cached, because computing it after every turn would be too slow. */
     private TimeStatus time = TimeStatus.NONE;
 
     private TransactionCounters countersAtTime = TransactionCounters.NONE;

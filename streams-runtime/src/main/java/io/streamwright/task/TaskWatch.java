@@ -9,7 +9,8 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Shows other threads where a task is in the middle of a turn, when it cannot publish its status.
+ * Lets other threads see a task's current operator and record. The task publishes its status only between turns, so
+ * the status cannot explain a turn that does not end.
  *
  * <p>Thread-safe. The task's {@link Cursor} is read without synchronization, because a volatile write for each record
  * and operator would slow processing down. The objects that it refers to are immutable, so a sighting can be outdated
@@ -43,7 +44,7 @@ public final class TaskWatch {
         turnStartMs.setRelease(BETWEEN_TURNS);
     }
 
-    /** Returns where the task is; empty between its turns. */
+    /** Returns the task's current operator and record; empty between its turns. */
     public Optional<Sighting> look() {
         long startMs = turnStartMs.getAcquire();
         if (startMs == BETWEEN_TURNS) {

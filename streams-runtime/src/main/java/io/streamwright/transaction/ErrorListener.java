@@ -4,7 +4,7 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.TransactionErrorResponse.Action;
 import io.streamwright.processor.TaskId;
 
-/** Is told of errors of the log and of the recovery from them, on the thread that met them. Must be thread-safe. */
+/** Receives errors of the log and recoveries from them, on the thread where they occur. Must be thread-safe. */
 public interface ErrorListener {
 
     ErrorListener NONE = new ErrorListener() {};

@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigException;
@@ -73,6 +74,16 @@ final class InspectorSlotTest extends StandstillFixture {
             assertThatThrownBy(app::start)
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("Add the dependency io.streamwright:streams-inspector");
+        }
+    }
+
+    @Test
+    void unresolvableHost_isNamed() {
+        Properties settings = settings("disk", "inspect.listen", "[no:address]:0", "inspect.token", "s3cret");
+        try (StreamsApp app = ClassLoading.call(withInspector, () -> new StreamsApp(copy(), settings, log))) {
+            assertThatThrownBy(app::start)
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageStartingWith("inspect.listen = [no:address]:0 is refused: the host is unknown.");
         }
     }
 

@@ -20,6 +20,7 @@ import org.awaitility.core.ConditionFactory;
 abstract class StandstillFixture extends RestoreFixture {
 
     static final TaskId FIRST = new TaskId(0, 0);
+    static final TaskId BUSY = new TaskId(1, 0);
 
     static ConditionFactory soon() {
         return await().pollDelay(Duration.ZERO)
@@ -46,6 +47,17 @@ abstract class StandstillFixture extends RestoreFixture {
     Topology copy() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(input).foreach((key, value) -> {});
+        return builder.build();
+    }
+
+    /** Returns a topology whose first task is idle, and whose task {@link #BUSY} keeps processing its own output. */
+    Topology idleAndBusy() {
+        String loop = id + "-loop";
+        harness.createTopic(loop, 1);
+        harness.write(loop, "a", "1");
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(input).foreach((key, value) -> {});
+        builder.stream(loop).to(loop);
         return builder.build();
     }
 

@@ -22,12 +22,12 @@ final class StandstillOnKafkaTest extends StandstillFixture {
     }
 
     @Test
-    void stoppedBroker_makesAnIdleApplicationUnready_untilItIsBack() throws Exception {
+    void stoppedBroker_isNamedByIdleAndBusyTasks_andFailsReadinessUntilItIsBack() throws Exception {
         try (KafkaBroker broker = KafkaBroker.start(Map.of())) {
             connect(broker.address());
-            try (StreamsApp app = app(copy(), "disk")) {
+            try (StreamsApp app = app(idleAndBusy(), "disk")) {
                 app.start();
-                awaitCaughtUp(app);
+                awaitTask(app, BUSY, task -> task.records() > 2);
                 soon().until(() -> app.status().readiness().ok());
 
                 broker.kill();
@@ -36,10 +36,12 @@ final class StandstillOnKafkaTest extends StandstillFixture {
                         app,
                         FIRST,
                         Wait.Kind.BROKER,
-                        "Waits for the brokers at " + broker.address() + ", which have not answered for \\d+ s\\.");
+                        "Waits for the brokers at " + broker.address()
+                                + ", of which at least one has not responded for \\d+ s\\.");
+                awaitWait(app, BUSY, Wait.Kind.BROKER, ".*");
                 InstanceStatus status = app.status();
                 assertThat(status.readiness().ok()).isFalse();
-                assertThat(status.readiness().reason()).startsWith("The brokers have not answered for ");
+                assertThat(status.readiness().reason()).startsWith("At least one broker has not responded for ");
                 assertThat(status.liveness().ok()).isTrue();
 
                 broker.start();

@@ -2,11 +2,14 @@ package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.JoinWindows;
+import io.streamwright.kstream.Joined;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
@@ -18,17 +21,25 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windows;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Pause;
 import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.Wait.Kind;
+import io.streamwright.state.Stores;
 import io.streamwright.task.TaskEnvironment;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
+import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +49,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -133,6 +145,68 @@ final class StandstillTest extends StandstillFixture {
             writeAt(input, dueMs);
             awaitCaughtUp(app);
             assertThat(results).hasValue(1);
+        }
+    }
+
+    @Test
+    void joinWithAGracePeriod_namesTheExactTimeAtWhichItEmits() throws Exception {
+        String table = id + "-table";
+        harness.createTopic(table, 1);
+        var results = new AtomicInteger();
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.<String, String>stream(input)
+                .leftJoin(
+                        builder.table(
+                                table,
+                                Materialized.<String, String>as(
+                                        Stores.persistentVersionedKeyValueStore(STORE, MINUTE))),
+                        (left, right) -> left,
+                        Joined.<String, String, String>as("join").withGracePeriod(GRACE))
+                .foreach((key, value) -> results.incrementAndGet());
+        writeAt(input, 10_000);
+        try (StreamsApp app = app(builder.build(), "disk")) {
+            app.start();
+
+            awaitWait(
+                    app,
+                    FIRST,
+                    Kind.STREAM_TIME,
+                    "Operator join .* from 1970-01-01T00:00:10Z to 1970-01-01T00:00:15Z, .*");
+
+            writeAt(input, 14_999);
+            awaitCaughtUp(app);
+            assertThat(results).hasValue(0);
+            writeAt(input, 15_000);
+            awaitCaughtUp(app);
+            assertThat(results).hasValue(1);
+        }
+    }
+
+    @Test
+    void outerJoin_waitsForTimeOnlyWhileARecordIsUnmatched_alsoAfterARestart() throws Exception {
+        String other = id + "-other";
+        harness.createTopic(other, 1);
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(input)
+                .outerJoin(
+                        builder.stream(other),
+                        (left, right) -> "",
+                        JoinWindows.ofTimeDifferenceAndGrace(MINUTE, GRACE));
+        Topology join = builder.build();
+        writeAt(input, 10_000);
+        try (StreamsApp app = app(join, "disk")) {
+            app.start();
+            awaitWait(app, FIRST, Kind.STREAM_TIME, ".*");
+
+            writeAt(other, 10_000);
+            awaitWait(app, FIRST, Kind.INPUT, ".*");
+
+            writeAt(other, 20_000);
+            awaitCaughtUp(app);
+        }
+        try (StreamsApp restarted = app(join, "disk")) {
+            restarted.start();
+            awaitWait(restarted, FIRST, Kind.STREAM_TIME, ".* to 1970-01-01T00:01:25.001Z, .*");
         }
     }
 
@@ -340,6 +414,58 @@ final class StandstillTest extends StandstillFixture {
             awaitCaughtUp(app);
             assertOpenTransactionIsNamed(app);
         }
+    }
+
+    @Test
+    void foreignOpenTransactionOnAChangelog_isNamedByTheRestore() throws Exception {
+        writeOnes(5);
+        run(sum(), "old disk");
+        var options = new WriterOptions(id + "-killed", Duration.ofMinutes(5), AppHarness.LONG);
+        try (TransactionalWriter foreign = harness.log().openWriter(options);
+                StreamsApp app = app(sum(), "new disk")) {
+            leaveTransactionOpen(foreign, changelog);
+            app.start();
+
+            awaitWait(
+                    app,
+                    FIRST,
+                    Kind.OPEN_TRANSACTION,
+                    "The restore of store rows waits for transaction " + id + "-killed, .* of " + changelog
+                            + " from .*");
+
+            foreign.abort().join();
+            soon().until(() -> app.status().readiness().ok());
+        }
+    }
+
+    @Test
+    void offlinePartition_isNotBlamedByATaskThatKeepsCommitting() {
+        LogProvider offline = intercepting(LogProvider.class, Logs.installed(), new TopicPartition(input, 0));
+        try (StreamsApp app = new StreamsApp(idleAndBusy(), settings("disk"), offline)) {
+            app.start();
+
+            awaitWait(app, FIRST, Kind.BROKER, ".*, of which at least one has not responded for .*");
+            awaitWait(app, BUSY, Kind.NOTHING, "Is processing.*");
+        }
+    }
+
+    /** Wraps a part of the log so that the status thread's requests for a partition's end offset time out. */
+    private static <T> T intercepting(Class<T> type, Object target, TopicPartition offline) {
+        return Reflection.newProxy(type, (proxy, method, arguments) -> {
+            if (method.getName().equals("endOffsets")
+                    && Thread.currentThread().getName().endsWith("-status")
+                    && ((Collection<?>) arguments[0]).contains(offline)) {
+                throw new TimeoutException(offline + " has no leader");
+            }
+            try {
+                Object result = method.invoke(target, arguments);
+                return result instanceof LogClient || result instanceof LogTopics
+                        ? intercepting(method.getReturnType(), result, offline)
+                        : result;
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        });
     }
 
     @Test

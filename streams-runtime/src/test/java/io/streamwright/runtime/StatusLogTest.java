@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.loop.Clock;
 import io.streamwright.testing.Warnings;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,9 +55,20 @@ final class StatusLogTest extends StandstillFixture {
     }
 
     @Test
-    void longRestore_logsItsProgressWithAnEstimate_everyTenSeconds() {
+    void endOffsets_areRequestedEverySecondOnlyWhileWatched_notBecauseTheSummaryReadsThem() {
         var nowMs = new AtomicLong();
-        var reports = new RestoreReports(new Clock() {
+        var probe = new LogProbe(clockAt(nowMs));
+        probe.start(harness.log(), Map.of(new TopicPartition(input, 0), 0L));
+        nowMs.set(1_000);
+
+        assertThat(probe.offsets().end()).hasSize(1);
+        assertThat(probe.isDue()).isFalse();
+        probe.watch();
+        assertThat(probe.isDue()).isTrue();
+    }
+
+    private static Clock clockAt(AtomicLong nowMs) {
+        return new Clock() {
             @Override
             public long nowMs() {
                 return nowMs.get();
@@ -65,7 +78,13 @@ final class StatusLogTest extends StandstillFixture {
             public long nanoTime() {
                 return TimeUnit.MILLISECONDS.toNanos(nowMs.get());
             }
-        });
+        };
+    }
+
+    @Test
+    void longRestore_logsItsProgressWithAnEstimate_everyTenSeconds() {
+        var nowMs = new AtomicLong();
+        var reports = new RestoreReports(clockAt(nowMs));
 
         List<String> lines = Warnings.infoOf(RestoreReports.class, text -> {
             reports.started(STORE, changelog, 5_000, 105_000);

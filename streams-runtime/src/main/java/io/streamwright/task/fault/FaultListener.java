@@ -2,7 +2,7 @@ package io.streamwright.task.fault;
 
 import io.streamwright.processor.TaskId;
 
-/** Is told of each record that failed, on the thread of its task. Must be thread-safe. */
+/** Receives each record failure, on the thread of the record's task. Must be thread-safe. */
 @FunctionalInterface
 public interface FaultListener {
 

@@ -157,9 +157,10 @@ public final class RecordFaults {
     }
 
     /**
-     * Lets the processing handler decide about a record, whatever the error's category. Returns if the record is dropped.
+     * Passes a record's error to the processing exception handler, regardless of the error's category. If the handler
+     * responds with {@code RESUME}, the record is dropped and this method returns normally.
      *
-     * @throws RecordFault if it fails the task
+     * @throws RecordFault if the handler responds with {@code FAIL} or throws
      */
     public void askProcessingHandler(FaultContext at, @Nullable Record<?, ?> record, Exception error) {
         ProcessingExceptionHandler handler = handlers.processing();
