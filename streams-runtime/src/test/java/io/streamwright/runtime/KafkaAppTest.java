@@ -137,7 +137,9 @@ final class KafkaAppTest {
                 }
             }
 
-            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            assertThat(app.awaitCaughtUp(AppHarness.LONG))
+                    .as(() -> app.status() + "\n" + broker.endOfLog())
+                    .isTrue();
 
             assertThat(app.state()).isEqualTo(State.RUNNING);
             assertThat(allCounts()).containsExactlyInAnyOrderElementsOf(expected);

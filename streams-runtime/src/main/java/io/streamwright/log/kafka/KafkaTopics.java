@@ -341,7 +341,8 @@ record KafkaTopics(
         if (!unstable.isEmpty()) {
             requireExisting(unstable);
             throw new UnstableOffsetCommitException("offsets of group " + groupId + " for " + unstable
-                    + " depend on a transaction that is not decided yet: try again");
+                    + " depend on a transaction that is not decided yet: try again. If this outlasts the transaction"
+                    + " timeout, look for a hanging transaction with kafka-transactions.sh find-hanging");
         }
         Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
         result.forEach((partition, offset) -> {
