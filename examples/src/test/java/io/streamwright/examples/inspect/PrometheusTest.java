@@ -15,22 +15,25 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The inspector's metrics and the Grafana dashboard, checked with Prometheus' own programs. */
+/** The inspector's metrics, the Grafana dashboard and the manual's alerts, checked with Prometheus' own programs. */
 @Tag("process")
 final class PrometheusTest {
     private static final String TESTS = "inspector's Prometheus tests";
     private static final Path DASHBOARD = Path.of("..", "docs", "grafana-dashboard.json");
+    private static final Path MANUAL = Path.of("..", "docs", "operating.md");
     private static final String MARKUP = "<b>\"} 1\nup{\\";
     private static final String TOKEN = "token";
 
@@ -127,6 +130,24 @@ final class PrometheusTest {
                         queries.add(query.replaceFirst("label_values\\((.*), (\\w+)\\)", "count by ($2) ($1)")));
         assertThat(queries).hasSizeGreaterThan(20);
 
+        awaitData(queries.stream().map(PrometheusTest::withVariables).toList());
+    }
+
+    @Test
+    void everyAlertOfTheManual_firesWithoutItsThresholds() throws IOException {
+        List<String> alerts = Pattern.compile("\\| `([^`]*kafka_stream_[^`]*)`")
+                .matcher(Files.readString(MANUAL))
+                .results()
+                .map(cell -> cell.group(1))
+                .toList();
+        assertThat(alerts).hasSizeGreaterThan(8);
+
+        awaitData(alerts.stream()
+                .map(alert -> alert.replaceAll(" (!=|==|<|>) \\d+", " > -Inf"))
+                .toList());
+    }
+
+    private static void awaitData(List<String> queries) {
         await().atMost(Duration.ofSeconds(90))
                 .pollInterval(Duration.ofMillis(500))
                 .pollInSameThread()
@@ -134,7 +155,7 @@ final class PrometheusTest {
                     write();
                     List<String> withoutData = new ArrayList<>();
                     for (String query : queries) {
-                        if (prometheus.query(withVariables(query)).isEmpty()) {
+                        if (prometheus.query(query).isEmpty()) {
                             withoutData.add(query);
                         }
                     }
