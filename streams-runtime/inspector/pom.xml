@@ -16,6 +16,7 @@
 
     <properties>
         <elk.version>0.12.1</elk.version>
+        <module.name>io.streamwright.inspector</module.name>
         <prometheus.version>1.10.0</prometheus.version>
     </properties>
 
@@ -72,14 +73,13 @@
     <build>
         <plugins>
             <plugin>
-                <artifactId>maven-jar-plugin</artifactId>
-                <configuration>
-                    <archive>
-                        <manifestEntries>
-                            <Automatic-Module-Name>io.streamwright.inspector</Automatic-Module-Name>
-                        </manifestEntries>
-                    </archive>
-                </configuration>
+                <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>add-module-descriptor</id>
+                        <phase>package</phase>
+                    </execution>
+                </executions>
             </plugin>
         </plugins>
     </build>
