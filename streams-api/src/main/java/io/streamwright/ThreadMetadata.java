@@ -18,10 +18,16 @@ public interface ThreadMetadata {
     /** Returns its standby tasks. */
     Set<TaskMetadata> standbyTasks();
 
-    /** Returns the client id of its consumer. */
+    /**
+     * Returns the client id of the consumer of its inputs. On Kafka, it is empty for the standby thread and before a
+     * worker's first poll.
+     */
     String consumerClientId();
 
-    /** Returns the client id of its restore consumer. */
+    /**
+     * Returns the client id of a consumer of its changelogs. A worker has one for each task that is restoring, so on
+     * Kafka this is one of them, or empty while it restores nothing.
+     */
     String restoreConsumerClientId();
 
     /** Returns the transactional ids of the thread's producers. Each active task has its own producer. */

@@ -100,6 +100,19 @@ public interface LogClient extends AutoCloseable {
     }
 
     /**
+     * Returns the client id of an open consumer that a thread uses for the given purpose, or an empty string if it has
+     * none. A log without Kafka clients derives a name from the thread's.
+     */
+    default String consumerClientId(String threadName, ReaderOptions.Purpose purpose) {
+        return threadName
+                + switch (purpose) {
+                    case INPUT -> "-consumer";
+                    case RESTORE -> "-restore-consumer";
+                    case GLOBAL -> "-global-consumer";
+                };
+    }
+
+    /**
      * Returns the client instance ids under which brokers collect the metrics of this client and its readers and
      * writers; none if the log has no brokers.
      *

@@ -72,4 +72,10 @@ public final class Owner {
         Thread owner = thread.get();
         return owner != null && owner != Thread.currentThread();
     }
+
+    /** Returns whether the guarded object is confined to a thread with this name. */
+    public boolean isThread(String name) {
+        Thread owner = thread.get();
+        return owner != null && owner.getName().equals(name);
+    }
 }

@@ -254,8 +254,8 @@ final class RunningApp {
 
     Set<ThreadMetadata> threads(MetadataQueries metadata) {
         String clientId = services.settings().identity().clientId();
-        Set<ThreadMetadata> threads = new HashSet<>(metadata.workers(workers.assignment(), log.topics(), clientId));
-        metadata.standbyThread(standbys.name(), clientId).ifPresent(threads::add);
+        Set<ThreadMetadata> threads = new HashSet<>(metadata.workers(workers.assignment(), log, clientId));
+        metadata.standbyThread(standbys.name(), log, clientId).ifPresent(threads::add);
         return threads;
     }
 

@@ -89,6 +89,11 @@ final class FaultyLogClient implements LogClient {
     }
 
     @Override
+    public String consumerClientId(String threadName, ReaderOptions.Purpose purpose) {
+        return log.consumerClientId(threadName, purpose);
+    }
+
+    @Override
     public Map<MetricName, ? extends Metric> clientMetrics() {
         return log.clientMetrics();
     }

@@ -11,6 +11,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetadata;
 import io.streamwright.TaskMetadata;
+import io.streamwright.ThreadMetadata;
 import io.streamwright.Topology;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.kstream.Consumed;
@@ -38,6 +39,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -147,6 +149,7 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
                 .extracting(TaskReport::id)
                 .containsExactlyInAnyOrderElementsOf(copiesOf(first));
         assertStandbysServeQueries(first);
+        assertThreadsNameTheirConsumers(first);
         restored.set(0);
 
         second.close();
@@ -174,6 +177,38 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
                     .hasSize(2)
                     .doesNotContainAnyElementsOf(instance.topicPartitions());
         }
+    }
+
+    /** Compares the consumers that the threads name with those whose own metrics show them fetching. */
+    private static void assertThreadsNameTheirConsumers(StreamsApp app) {
+        await().atMost(AppHarness.LONG).untilAsserted(() -> {
+            Set<ThreadMetadata> threads = app.metadataForLocalThreads();
+            assertThat(threads).anyMatch(thread -> !thread.activeTasks().isEmpty());
+            assertThat(threads).anyMatch(thread -> !thread.standbyTasks().isEmpty());
+            for (ThreadMetadata thread : threads) {
+                if (thread.standbyTasks().isEmpty()) {
+                    assertThat(fetchedBy(app, thread.consumerClientId()))
+                            .containsExactlyInAnyOrderElementsOf(thread.activeTasks().stream()
+                                    .flatMap(task -> task.topicPartitions().stream())
+                                    .toList());
+                    assertThat(thread.restoreConsumerClientId()).isEmpty();
+                } else {
+                    assertThat(thread.consumerClientId()).isEmpty();
+                    assertThat(fetchedBy(app, thread.restoreConsumerClientId()))
+                            .isNotEmpty()
+                            .allMatch(partition -> partition.topic().endsWith("-changelog"));
+                }
+            }
+        });
+    }
+
+    private static Set<TopicPartition> fetchedBy(StreamsApp app, String clientId) {
+        return app.metrics().keySet().stream()
+                .filter(metric -> metric.name().equals("records-lag"))
+                .map(MetricName::tags)
+                .filter(tags -> clientId.equals(tags.get("client-id")))
+                .map(tags -> new TopicPartition(tags.get("topic"), Integer.parseInt(tags.get("partition"))))
+                .collect(Collectors.toSet());
     }
 
     private void assertStandbysServeQueries(StreamsApp app) {

@@ -22,6 +22,7 @@ import io.streamwright.loop.LastSteps;
 import io.streamwright.metrics.MergedMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,6 +141,7 @@ final class KafkaLogClient implements LogClient {
                     case GLOBAL -> clients.getGlobalConsumer(config);
                 }),
                 config,
+                options.purpose(),
                 new DeletedTopics(admin, clock, options.purpose() == ReaderOptions.Purpose.INPUT),
                 () -> readers.remove(opened[0]));
         opened[0] = reader;
@@ -189,6 +191,15 @@ final class KafkaLogClient implements LogClient {
     public GroupMembership join(MemberOptions options, GroupParticipant participant) {
         checkOpen();
         return memberships.share(options, participant);
+    }
+
+    @Override
+    public String consumerClientId(String threadName, ReaderOptions.Purpose purpose) {
+        return readers.stream()
+                .filter(reader -> reader.isUsedBy(threadName, purpose))
+                .map(KafkaReader::clientId)
+                .min(Comparator.naturalOrder())
+                .orElse("");
     }
 
     @Override

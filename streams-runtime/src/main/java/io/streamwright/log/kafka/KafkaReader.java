@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.Owner;
 import java.time.Duration;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class KafkaReader implements LogReader {
     private final Consumer<byte[], byte[]> consumer;
     private final String clientId;
+    private final ReaderOptions.Purpose purpose;
     private final AclFailures acls;
     private final boolean intercepted;
     private final DeletedTopics deletedTopics;
@@ -78,10 +80,12 @@ final class KafkaReader implements LogReader {
     KafkaReader(
             Consumer<byte[], byte[]> consumer,
             Map<String, Object> config,
+            ReaderOptions.Purpose purpose,
             DeletedTopics deletedTopics,
             Runnable onClose) {
         this.consumer = consumer;
         this.clientId = String.valueOf(config.get(ConsumerConfig.CLIENT_ID_CONFIG));
+        this.purpose = purpose;
         this.acls = AclFailures.of(config);
         this.intercepted = config.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
         this.deletedTopics = deletedTopics;
@@ -90,6 +94,11 @@ final class KafkaReader implements LogReader {
 
     String clientId() {
         return clientId;
+    }
+
+    /** Returns whether the named thread uses this reader for the given purpose. Thread-safe. */
+    boolean isUsedBy(String threadName, ReaderOptions.Purpose use) {
+        return purpose == use && owner.isThread(threadName);
     }
 
     /** Returns whether the consumer has partitions; otherwise it contacts no broker. Thread-safe. */

@@ -15,22 +15,14 @@ record LocalWorker(
         String clientId,
         String threadName,
         String threadState,
+        String consumerClientId,
+        String restoreConsumerClientId,
         Set<TaskMetadata> activeTasks,
         Set<TaskMetadata> standbyTasks)
         implements ThreadMetadata {
     LocalWorker {
         activeTasks = Set.copyOf(activeTasks);
         standbyTasks = Set.copyOf(standbyTasks);
-    }
-
-    @Override
-    public String consumerClientId() {
-        return threadName + "-consumer";
-    }
-
-    @Override
-    public String restoreConsumerClientId() {
-        return threadName + "-restore-consumer";
     }
 
     @Override

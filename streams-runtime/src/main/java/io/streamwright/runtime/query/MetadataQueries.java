@@ -8,7 +8,9 @@ import io.streamwright.ThreadMetadata;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.ReaderOptions.Purpose;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.TaskId;
 import io.streamwright.state.HostInfo;
@@ -259,19 +261,19 @@ public final class MetadataQueries {
     }
 
     /** Returns the state, tasks and offsets of each worker thread, for {@code StreamsApp.metadataForLocalThreads}. */
-    public Set<ThreadMetadata> workers(List<WorkerTasks> workers, LogTopics topics, String clientId) {
+    public Set<ThreadMetadata> workers(List<WorkerTasks> workers, LogClient log, String clientId) {
         Set<TopicPartition> inputs = workers.stream()
                 .flatMap(worker -> worker.tasks().stream())
                 .flatMap(task -> task.inputs().keySet().stream())
                 .collect(Collectors.toSet());
-        Map<TopicPartition, Long> ends = topics.stableOffsets(inputs);
+        Map<TopicPartition, Long> ends = log.topics().stableOffsets(inputs);
         Set<ThreadMetadata> all = new HashSet<>();
-        workers.forEach(worker -> all.add(worker(worker, ends, clientId)));
+        workers.forEach(worker -> all.add(worker(worker, ends, log, clientId)));
         return all;
     }
 
     /** Returns the metadata of the standby thread; empty if there are no standby tasks. */
-    public Optional<ThreadMetadata> standbyThread(String name, String clientId) {
+    public Optional<ThreadMetadata> standbyThread(String name, LogClient log, String clientId) {
         Set<TaskMetadata> standbys = new HashSet<>();
         tasks.standbys().orElse(List.of()).stream()
                 .filter(task -> tasks.isStandby(task.id()))
@@ -279,10 +281,18 @@ public final class MetadataQueries {
                         standbys.add(new LocalTask(task.id(), task.inputs().keySet(), Map.of(), Map.of())));
         return standbys.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new LocalWorker(applicationId, clientId, name, "RUNNING", Set.of(), standbys));
+                : Optional.of(new LocalWorker(
+                        applicationId,
+                        clientId,
+                        name,
+                        "RUNNING",
+                        log.consumerClientId(name, Purpose.INPUT),
+                        log.consumerClientId(name, Purpose.RESTORE),
+                        Set.of(),
+                        standbys));
     }
 
-    private ThreadMetadata worker(WorkerTasks worker, Map<TopicPartition, Long> ends, String clientId) {
+    private ThreadMetadata worker(WorkerTasks worker, Map<TopicPartition, Long> ends, LogClient log, String clientId) {
         Set<TaskMetadata> active = new HashSet<>();
         boolean ready = true;
         for (TaskSpec task : worker.tasks()) {
@@ -302,6 +312,8 @@ public final class MetadataQueries {
                 clientId,
                 worker.name(),
                 status.hasEnded() ? "PENDING_SHUTDOWN" : running,
+                log.consumerClientId(worker.name(), Purpose.INPUT),
+                log.consumerClientId(worker.name(), Purpose.RESTORE),
                 active,
                 Set.of());
     }
