@@ -25,21 +25,27 @@ final class Cursor implements CurrentRecord {
      */
     private static final Headers NO_HEADERS = new RecordHeaders();
 
+    private static final int RECORDS_PER_FRAME = 256;
+
     /**
-     * Holds the current record and topology node. A new holder is allocated for each input record, because storing a
-     * reference into a long-lived object costs a memory fence with G1.
+     * Holds the current record and topology node. The holder is replaced often so that it stays in the young generation:
+     * storing a reference into an old object costs a memory fence with G1.
      */
     private Frame frame = new Frame();
 
     /** Moves to a record that is about to be deserialized. */
     void enterRecord(TopicPartition partition, LogRecord raw) {
-        GraphNode node = frame.node;
-        frame = new Frame();
-        frame.node = node;
+        if (++frame.records > RECORDS_PER_FRAME) {
+            GraphNode node = frame.node;
+            frame = new Frame();
+            frame.node = node;
+        }
         frame.partition = partition;
         frame.raw = raw;
         frame.inputTimestamp = raw.timestamp();
         frame.timestamp = raw.timestamp();
+        frame.record = null;
+        frame.elsewhere = null;
     }
 
     /** Moves to a record that is about to be processed, with its extracted timestamp. */
@@ -178,6 +184,7 @@ final class Cursor implements CurrentRecord {
     }
 
     private static final class Frame {
+        private int records;
         private @Nullable TopicPartition partition;
         private @Nullable LogRecord raw;
         private long inputTimestamp = -1;

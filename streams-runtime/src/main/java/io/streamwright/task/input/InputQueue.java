@@ -19,7 +19,7 @@ public final class InputQueue {
     private final InputSource source;
     // Keeps the fetched lists, to avoid copying each record.
     private final ArrayDeque<Batch> fetched = new ArrayDeque<>();
-    private List<LogRecord> firstBatch = List.of();
+    private Batch firstBatch = new Batch(List.of(), 0);
     private int nextInFirst;
     private long bytes;
     private int size;
@@ -30,7 +30,6 @@ public final class InputQueue {
      */
     private int lookedAhead;
 
-    private @Nullable InputRecord head;
     private long partitionTime;
     private long fetchedOffset;
     private long addedRecords;
@@ -61,12 +60,11 @@ public final class InputQueue {
     /** Discards the queued records and continues at an offset. */
     public void reset(long offset, long partitionTime) {
         fetched.clear();
-        firstBatch = List.of();
+        firstBatch = new Batch(List.of(), 0);
         bytes = 0;
         nextInFirst = 0;
         size = 0;
         lookedAhead = 0;
-        head = null;
         fetchedOffset = offset;
         this.partitionTime = partitionTime;
     }
@@ -97,7 +95,7 @@ public final class InputQueue {
         boolean whole = count == all.size();
         if (count > 0) {
             fetched.add(new Batch(whole ? all : new ArrayList<>(all.subList(0, count)), added));
-            firstBatch = fetched.element().records();
+            firstBatch = fetched.element();
             size += count;
             bytes += added;
         }
@@ -118,22 +116,24 @@ public final class InputQueue {
     /** Returns the next record without removing it, or null if there is none. Skips records that the source drops. */
     @Nullable
     public InputRecord peek() {
-        while (head == null && size > 0) {
-            head = source.decode(partition, first(), partitionTime);
-            if (head == null) {
+        while (firstBatch.head == null && size > 0) {
+            InputRecord decoded = source.decode(partition, first(), partitionTime);
+            if (decoded == null) {
                 drop();
+            } else {
+                firstBatch.head = decoded;
             }
         }
-        return head;
+        return firstBatch.head;
     }
 
     /** Takes the record that {@link #peek} returned. */
     public InputRecord take() {
-        InputRecord taken = head;
+        InputRecord taken = firstBatch.head;
         if (taken == null) {
             throw new IllegalStateException("nothing to take from " + partition);
         }
-        head = null;
+        firstBatch.head = null;
         drop();
         partitionTime = Math.max(partitionTime, taken.record().timestamp());
         return taken;
@@ -157,7 +157,7 @@ public final class InputQueue {
         Iterator<Batch> batches = fetched.iterator();
         int start = nextInFirst;
         for (int left = lookedAhead; left > 0; start = 0) {
-            List<LogRecord> records = batches.next().records();
+            List<LogRecord> records = batches.next().records;
             for (int index = start; index < records.size() && left > 0; index++, left--) {
                 byte[] key = records.get(index).key();
                 if (key != null) {
@@ -174,18 +174,32 @@ public final class InputQueue {
     }
 
     private LogRecord first() {
-        return firstBatch.get(nextInFirst);
+        return firstBatch.records.get(nextInFirst);
     }
 
     private void drop() {
         size--;
         lookedAhead = Math.max(0, lookedAhead - 1);
-        if (++nextInFirst == firstBatch.size()) {
-            bytes -= fetched.remove().bytes();
-            firstBatch = fetched.isEmpty() ? List.of() : fetched.element().records();
+        if (++nextInFirst == firstBatch.records.size()) {
+            bytes -= fetched.remove().bytes;
+            firstBatch = fetched.isEmpty() ? new Batch(List.of(), 0) : fetched.element();
             nextInFirst = 0;
         }
     }
 
-    private record Batch(List<LogRecord> records, long bytes) {}
+    private static final class Batch {
+        private final List<LogRecord> records;
+        private final long bytes;
+
+        /**
+         * The queue's next record, once it is deserialized. It is kept here because a batch is short-lived: storing a
+         * reference into an old object costs a memory fence with G1.
+         */
+        private @Nullable InputRecord head;
+
+        Batch(List<LogRecord> records, long bytes) {
+            this.records = records;
+            this.bytes = bytes;
+        }
+    }
 }
