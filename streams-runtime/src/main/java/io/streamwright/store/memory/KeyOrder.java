@@ -20,23 +20,30 @@ import org.apache.kafka.common.utils.Bytes;
  */
 public final class KeyOrder {
     private static final int BLOCK_ENTRIES = 64;
-    private static final int BLOCK_BYTES = 128 + BLOCK_ENTRIES * (Integer.BYTES + Long.BYTES);
+    private static final int BLOCK_BYTES = 160 + BLOCK_ENTRIES * (Integer.BYTES + Long.BYTES);
 
     private final Keys keys;
     /**
      * The blocks of the sorted index, in key order. The first has the empty key as its lower bound, and is the only one
      * that may have no entries.
      */
-    private final List<Block> blocks = new ArrayList<>(List.of(new Block(new byte[0])));
+    private final List<Block> blocks = new ArrayList<>();
+
+    /**
+     * The first sixteen bytes of each block's fence, as two heads per block. The search for a block reads this one array,
+     * and a fence only to break a tie.
+     */
+    private long[] fenceHeads = new long[2];
 
     public KeyOrder(Keys keys) {
         this.keys = keys;
+        addBlock(0, new Block(new byte[0]));
     }
 
     /** Adds an entry whose key is greater than all others. */
     void append(int id) {
         if (blocks.get(blocks.size() - 1).size == BLOCK_ENTRIES) {
-            blocks.add(new Block(keys.key(id)));
+            addBlock(blocks.size(), new Block(keys.key(id)));
             updateHeads(blocks.size() - 2);
         }
         Block last = blocks.get(blocks.size() - 1);
@@ -47,7 +54,7 @@ public final class KeyOrder {
     public void insert(byte[] key, int id) {
         int number = blockOf(key);
         if (blocks.get(number).size == BLOCK_ENTRIES) {
-            blocks.add(number + 1, blocks.get(number).split(keys));
+            addBlock(number + 1, blocks.get(number).split(keys));
             updateHeads(number);
             updateHeads(number + 1);
             number += startsAfter(number + 1, key) ? 0 : 1;
@@ -62,7 +69,7 @@ public final class KeyOrder {
         Block block = blocks.get(number);
         block.remove(ceiling(block, 0, key));
         if (block.size == 0 && number > 0) {
-            blocks.remove(number);
+            removeBlock(number);
             updateHeads(number - 1);
         }
     }
@@ -97,6 +104,29 @@ public final class KeyOrder {
         return (long) blocks.size() * BLOCK_BYTES;
     }
 
+    private void addBlock(int number, Block block) {
+        if (fenceHeads.length == 2 * blocks.size()) {
+            fenceHeads = Arrays.copyOf(fenceHeads, 2 * fenceHeads.length);
+        }
+        System.arraycopy(fenceHeads, 2 * number, fenceHeads, 2 * number + 2, 2 * (blocks.size() - number));
+        fenceHeads[2 * number] = firstHead(block.fence);
+        fenceHeads[2 * number + 1] = secondHead(block.fence);
+        blocks.add(number, block);
+    }
+
+    private void removeBlock(int number) {
+        blocks.remove(number);
+        System.arraycopy(fenceHeads, 2 * number + 2, fenceHeads, 2 * number, 2 * (blocks.size() - number));
+    }
+
+    private static long firstHead(byte[] key) {
+        return KeyBytes.head(key, 0, key.length);
+    }
+
+    private static long secondHead(byte[] key) {
+        return KeyBytes.head(key, Long.BYTES, key.length);
+    }
+
     /**
      * Recomputes the common key prefix of the block at index {@code number}, and the eight bytes after it that are
      * cached for each key. Called when the block's key range has changed.
@@ -113,11 +143,13 @@ public final class KeyOrder {
     }
 
     private int blockOf(byte[] key) {
+        long first = firstHead(key);
+        long second = secondHead(key);
         int low = 0;
         int high = blocks.size() - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (startsAfter(middle, key)) {
+            if (startsAfter(middle, key, first, second)) {
                 high = middle - 1;
             } else {
                 low = middle;
@@ -127,6 +159,16 @@ public final class KeyOrder {
     }
 
     private boolean startsAfter(int number, byte[] key) {
+        return startsAfter(number, key, firstHead(key), secondHead(key));
+    }
+
+    private boolean startsAfter(int number, byte[] key, long first, long second) {
+        if (fenceHeads[2 * number] != first) {
+            return fenceHeads[2 * number] > first;
+        }
+        if (fenceHeads[2 * number + 1] != second) {
+            return fenceHeads[2 * number + 1] > second;
+        }
         byte[] fence = blocks.get(number).fence;
         return KeyBytes.compare(fence, 0, fence.length, key) > 0;
     }
