@@ -1,5 +1,7 @@
 package io.streamwright.topology;
 
+import java.util.function.Consumer;
+
 /** A processor context that counts cached table updates, so that its task can flush them before they become too many. */
 public interface CacheAccounting {
     /**
@@ -7,4 +9,10 @@ public interface CacheAccounting {
      * emitPending()}. If too many accumulate, the task flushes the caches without waiting for the commit.
      */
     void countCachedUpdate();
+
+    /**
+     * Lets the processor load its cached updates into the CPU cache before they are needed. The task may call {@code
+     * prefetch} between records, with the hash codes that {@link StoredRow#id} has for the keys of the next records.
+     */
+    default void prefetchWith(Consumer<int[]> prefetch) {}
 }

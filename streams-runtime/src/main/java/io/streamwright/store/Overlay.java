@@ -5,6 +5,7 @@ import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.memory.KeyOrder;
+import io.streamwright.topology.WriteOrderTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,25 +25,13 @@ public final class Overlay implements StoreUpdate.Changes {
     /** Estimated heap overhead of an entry, excluding key and value. */
     private static final int BYTES_PER_WRITE = 160;
 
-    private static final int MIN_BUCKETS = 16;
+    private final WriteOrderTable<byte[], Write> writes;
 
-    /** Sentinel of the circular list of writes: {@code next} is the oldest, {@code previous} the latest. */
-    private final Write ring = new Write(Bytes.wrap(new byte[0]), 0);
-
-    /**
-     * The hash table that finds buffered writes by key. Each bucket holds the first write of a list linked through
-     * {@code nextInBucket}.
-     */
-    private @Nullable Write[] buckets;
-
-    private int size;
     /** The index of the buffered writes in key order; null until the first range scan, and maintained from then on. */
     private @Nullable KeyOrder order;
-    /** The buffered writes, each at the list position that the sorted index {@code order} uses as its id. */
-    private final List<Write> ordered = new ArrayList<>();
     /**
-     * The keys of the writes in {@code ordered}, at the same positions. A search reads them here with fewer CPU cache
-     * misses than through the writes.
+     * The keys of the writes by id, once {@code order} exists. A search reads them here with fewer CPU cache misses than
+     * through the writes.
      */
     private final List<byte[]> orderedKeys = new ArrayList<>();
 
@@ -54,21 +43,18 @@ public final class Overlay implements StoreUpdate.Changes {
     }
 
     Overlay(int expectedKeys) {
-        buckets = new Write[Math.max(MIN_BUCKETS, 4 * Integer.highestOneBit(expectedKeys))];
+        writes = new WriteOrderTable<>(expectedKeys);
     }
 
     /** Returns the last write of a key; null if the transaction did not write it. */
     @Nullable
     Write find(Bytes key) {
-        return size == 0 ? null : find(key.get(), KeyBytes.hash(key.get()));
+        return isEmpty() ? null : writes.find(key.get(), KeyBytes.hash(key.get()));
     }
 
-    private @Nullable Write find(byte[] key, int hash) {
-        Write write = buckets[hash & (buckets.length - 1)];
-        while (write != null && !(write.hash == hash && Arrays.equals(write.key.get(), key))) {
-            write = write.nextInBucket;
-        }
-        return write;
+    /** Pulls the writes of the keys with these hashes into the CPU cache. */
+    void touch(int[] hashes) {
+        writes.touch(hashes);
     }
 
     /**
@@ -79,32 +65,21 @@ public final class Overlay implements StoreUpdate.Changes {
      */
     void put(Bytes key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
         int hash = KeyBytes.hash(key.get());
-        Write write = find(key.get(), hash);
+        Write write = writes.find(key.get(), hash);
         if (write == null) {
-            if (++size > buckets.length / 2) {
-                buckets = new Write[2 * buckets.length];
-                forEachWrite(this::addToBucket);
-            }
-            write = new Write(key, hash);
-            addToBucket(write);
+            write = new Write(key.get());
+            writes.add(write, hash);
             if (order != null) {
                 addTo(order, write);
             }
             bytes += key.get().length + BYTES_PER_WRITE;
         } else {
-            write.unlink();
+            writes.written(write);
         }
         bytes += length(value) - length(write.value);
         write.value = value;
         write.timestamp = timestamp;
         write.headersOfDeletion = headersOfDeletion;
-        write.linkBefore(ring);
-    }
-
-    private void addToBucket(Write write) {
-        int bucket = write.hash & (buckets.length - 1);
-        write.nextInBucket = buckets[bucket];
-        buckets[bucket] = write;
     }
 
     private static int length(byte @Nullable [] value) {
@@ -121,11 +96,11 @@ public final class Overlay implements StoreUpdate.Changes {
     }
 
     boolean isEmpty() {
-        return size == 0;
+        return writes.size() == 0;
     }
 
     int size() {
-        return size;
+        return writes.size();
     }
 
     /** Returns the estimated heap usage. */
@@ -136,30 +111,21 @@ public final class Overlay implements StoreUpdate.Changes {
     /** Returns the latest write; null if there is none. */
     @Nullable
     Write latest() {
-        return ring.previous == ring ? null : ring.previous;
+        return writes.latest();
     }
 
     /** Visits the last write of each key, oldest first. */
     void forEachWrite(Consumer<? super Write> action) {
-        for (Write write = ring.next; write != ring; write = write.next) {
-            action.accept(write);
-        }
+        writes.forEach(action);
     }
 
     boolean anyWrite(Predicate<? super Write> matches) {
-        for (Write write = ring.next; write != ring; write = write.next) {
-            if (matches.test(write)) {
-                return true;
-            }
-        }
-        return false;
+        return writes.anyMatch(matches);
     }
 
     @Override
     public void forEach(StoreUpdate.Receiver receiver) {
-        for (Write write = ring.next; write != ring; write = write.next) {
-            receiver.accept(write.key, write.value);
-        }
+        writes.forEach(write -> receiver.accept(write.key(), write.value));
     }
 
     /** Returns the first write of a range in iteration order, or null. Does not scan the whole range. */
@@ -181,10 +147,10 @@ public final class Overlay implements StoreUpdate.Changes {
 
     private List<Change> slice(KeyRange range, boolean forward, int maxChanges) {
         List<Change> changes = new ArrayList<>();
-        if (size > 0) {
+        if (!isEmpty()) {
             order().scan(range, forward, id -> {
-                Write write = ordered.get(id);
-                changes.add(new Change(write.key, write.value));
+                Write write = writes.get(id);
+                changes.add(new Change(write.key(), write.value));
                 return changes.size() < maxChanges;
             });
         }
@@ -194,40 +160,36 @@ public final class Overlay implements StoreUpdate.Changes {
     private KeyOrder order() {
         if (order == null) {
             KeyOrder built = new KeyOrder(orderedKeys::get);
-            forEachWrite(write -> addTo(built, write));
+            for (int id = 0; id < writes.size(); id++) {
+                addTo(built, writes.get(id));
+            }
             order = built;
         }
         return order;
     }
 
     private void addTo(KeyOrder index, Write write) {
-        ordered.add(write);
-        orderedKeys.add(write.key.get());
-        index.insert(write.key.get(), ordered.size() - 1);
+        orderedKeys.add(write.key);
+        index.insert(write.key, write.id());
     }
 
     /** A serialized key and its new value, which is null for a deletion. */
     public record Change(Bytes key, byte @Nullable [] value) {}
 
     /** A transaction's last write of one key. Only the enclosing {@code Overlay} modifies it. */
-    public static final class Write {
-        private final Bytes key;
-        private final int hash;
-        private @Nullable Write nextInBucket;
+    public static final class Write extends WriteOrderTable.Entry<byte[]> {
+        private final byte[] key;
         private byte @Nullable [] value;
         private long timestamp;
         private Header[] headersOfDeletion = LogRecord.NO_HEADERS;
-        private Write previous = this;
-        private Write next = this;
 
-        private Write(Bytes key, int hash) {
+        private Write(byte[] key) {
             this.key = key;
-            this.hash = hash;
         }
 
         /** Returns the serialized key. */
         public Bytes key() {
-            return key;
+            return Bytes.wrap(key);
         }
 
         /** Returns the serialized value; null if the key was deleted. */
@@ -245,16 +207,14 @@ public final class Overlay implements StoreUpdate.Changes {
             return headersOfDeletion;
         }
 
-        private void unlink() {
-            previous.next = next;
-            next.previous = previous;
+        @Override
+        protected boolean hasKey(byte[] other) {
+            return Arrays.equals(key, other);
         }
 
-        private void linkBefore(Write successor) {
-            previous = successor.previous;
-            next = successor;
-            previous.next = this;
-            successor.previous = this;
+        @Override
+        protected int touch() {
+            return key.length + length(value);
         }
     }
 }

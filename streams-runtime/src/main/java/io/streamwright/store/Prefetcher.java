@@ -19,35 +19,36 @@ final class Prefetcher {
     private final CommittedStore committed;
 
     private List<byte[]> previousKeys = List.of();
-    private @Nullable Bytes lastRead;
+    private @Nullable Bytes firstRead;
     private long reads;
 
     Prefetcher(CommittedStore committed) {
         this.committed = committed;
     }
 
-    /**
-     * Records a lookup of {@code key} in committed state, to detect whether the store is read by the keys of input
-     * records.
-     */
+    /** Records a lookup of {@code key}, to detect whether the store is read by the keys of input records. */
     void read(Bytes key) {
-        lastRead = key;
-        reads++;
+        if (reads++ == 0) {
+            firstRead = key;
+        }
     }
 
     boolean isWanted() {
         return reads > 0 && committed.benefitsFromPrefetch();
     }
 
-    void offer(List<byte[]> recordKeys) {
-        Bytes sample = lastRead;
-        if (sample != null
+    /** Prefetches the committed entries of these keys if that seems useful, and returns whether it did. */
+    boolean offer(List<byte[]> recordKeys) {
+        Bytes sample = firstRead;
+        boolean useful = sample != null
                 && 2 * reads >= previousKeys.size()
                 && isWanted()
-                && previousKeys.stream().anyMatch(key -> Arrays.equals(key, sample.get()))) {
+                && previousKeys.stream().anyMatch(key -> Arrays.equals(key, sample.get()));
+        if (useful) {
             committed.prefetch(recordKeys);
         }
         previousKeys = List.copyOf(recordKeys);
         reads = 0;
+        return useful;
     }
 }

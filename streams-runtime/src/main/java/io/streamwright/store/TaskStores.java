@@ -360,7 +360,7 @@ public final class TaskStores implements AutoCloseable {
     /** Returns whether {@link #prefetch} is worth calling: a store that is being read is large, or partly on disk. */
     public boolean wantsPrefetch() {
         for (OpenStore store : stores.values()) {
-            if (store.bytes().prefetcher().isWanted()) {
+            if (store.bytes().wantsPrefetch()) {
                 return true;
             }
         }
@@ -371,10 +371,16 @@ public final class TaskStores implements AutoCloseable {
      * Reads the state of the next input records in one batch. Call it when the previous ones are processed.
      *
      * @param recordKeys the records' serialized keys, without null keys
+     * @param hashes the {@link io.streamwright.store.committed.KeyBytes#hashes} of these keys
+     * @return whether any store is read by the keys of the records
      */
-    public void prefetch(List<byte[]> recordKeys) {
+    public boolean prefetch(List<byte[]> recordKeys, int[] hashes) {
         owner.check();
-        stores.values().forEach(store -> store.bytes().prefetcher().offer(recordKeys));
+        boolean prefetched = false;
+        for (OpenStore store : stores.values()) {
+            prefetched |= store.bytes().prefetch(recordKeys, hashes);
+        }
+        return prefetched;
     }
 
     /** Returns whether the open transaction wrote to a store. */

@@ -82,6 +82,7 @@ public class TransactionalStore implements StoreBytes {
     @Override
     public byte @Nullable [] get(Bytes key) {
         check();
+        prefetcher.read(key);
         Overlay.Write write = open.find(key);
         return write != null ? write.value() : valueBeforeOpen(key);
     }
@@ -92,7 +93,6 @@ public class TransactionalStore implements StoreBytes {
         if (write != null) {
             return write.value();
         }
-        prefetcher.read(key);
         return committedValue(key);
     }
 
@@ -106,8 +106,23 @@ public class TransactionalStore implements StoreBytes {
         return committed.get(key);
     }
 
-    Prefetcher prefetcher() {
-        return prefetcher;
+    boolean wantsPrefetch() {
+        return prefetcher.isWanted();
+    }
+
+    /**
+     * Loads the committed and uncommitted entries for the keys of the next input records. Returns false, and does
+     * nothing, unless the store is read by those keys.
+     */
+    boolean prefetch(List<byte[]> recordKeys, int[] hashes) {
+        if (!prefetcher.offer(recordKeys)) {
+            return false;
+        }
+        open.touch(hashes);
+        if (committing != null) {
+            committing.touch(hashes);
+        }
+        return true;
     }
 
     @Override

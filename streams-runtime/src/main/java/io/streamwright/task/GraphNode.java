@@ -90,6 +90,9 @@ abstract class GraphNode {
     /** Forwards cached table updates ahead of the commit. */
     void flushCache() {}
 
+    /** Loads the cached table updates for the keys with these hashes into the CPU cache. */
+    void prefetchCache(int[] keyHashes) {}
+
     /** Releases the running processor. Does nothing if the node is not initialized. */
     abstract void close();
 }

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ final class NodeContext
 
     private long forwarded;
     private boolean hasCache;
+    private Consumer<int[]> cachePrefetch = hashes -> {};
 
     private @Nullable Thread thread;
 
@@ -81,6 +83,15 @@ final class NodeContext
     public void countCachedUpdate() {
         hasCache = true;
         task.countCachedUpdate();
+    }
+
+    @Override
+    public void prefetchWith(Consumer<int[]> prefetch) {
+        cachePrefetch = prefetch;
+    }
+
+    void prefetchCache(int[] keyHashes) {
+        cachePrefetch.accept(keyHashes);
     }
 
     boolean hasCache() {

@@ -146,6 +146,10 @@ final class ProcessorGraph {
         nodes.values().forEach(GraphNode::flushCache);
     }
 
+    void prefetchCaches(int[] keyHashes) {
+        nodes.values().forEach(node -> node.prefetchCache(keyHashes));
+    }
+
     /** Closes all processors, then throws the first failure with the others suppressed. */
     void close() {
         RuntimeException failure = null;

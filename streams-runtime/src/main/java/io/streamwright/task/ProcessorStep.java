@@ -111,6 +111,11 @@ final class ProcessorStep extends GraphNode {
     }
 
     @Override
+    void prefetchCache(int[] keyHashes) {
+        context.prefetchCache(keyHashes);
+    }
+
+    @Override
     void close() {
         Running closing = running;
         running = null;

@@ -10,6 +10,7 @@ import io.streamwright.metrics.TaskWork;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
 import io.streamwright.store.TaskStores;
+import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
@@ -289,7 +290,7 @@ final class RecordPipeline implements TransactionParticipant {
                 return false;
             }
             if (prefetches && !queue.hasLookedAhead()) {
-                context.stores().prefetch(queue.lookAhead(BATCH_RECORDS));
+                prefetch(queue.lookAhead(BATCH_RECORDS));
             }
             processNext(queue);
             records++;
@@ -315,6 +316,13 @@ final class RecordPipeline implements TransactionParticipant {
             }
         }
         return true;
+    }
+
+    private void prefetch(List<byte[]> keys) {
+        int[] hashes = KeyBytes.hashes(keys);
+        if (context.stores().prefetch(keys, hashes)) {
+            graph.prefetchCaches(hashes);
+        }
     }
 
     private void processNext(InputQueue queue) {

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator;
 
-import com.google.common.collect.Maps;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
@@ -9,8 +8,9 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.topology.CacheAccounting;
 import io.streamwright.topology.StoredRow;
-import java.util.HashMap;
-import java.util.Map;
+import io.streamwright.topology.WriteOrderTable;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.header.Header;
@@ -35,24 +35,16 @@ final class PendingUpdates<K, V> {
     private final boolean sendsOldValues;
     private final CacheAccounting accounting;
 
-    /**
-     * During {@link #emit}, also holds the updates already forwarded. Replacing the map afterwards is cheaper than removing
-     * each of them, which misses the CPU cache.
-     */
-    private Map<Object, Pending<K, V>> byKey = new HashMap<>();
+    /** During {@link #emit}, also holds the updates already forwarded. */
+    private WriteOrderTable<Object, Pending<K, V>> byKey = new WriteOrderTable<>(0);
 
-    /**
-     * The head of the linked list of cached updates, which is ordered by last write; null if there are none. An
-     * access-ordered map would not do, because lookups would reorder it too.
-     */
-    private @Nullable Pending<K, V> oldest;
-
-    private @Nullable Pending<K, V> newest;
+    private int unforwarded;
 
     PendingUpdates(ProcessorContext<K, Change<V>> context, boolean sendsOldValues) {
         this.context = context;
         this.accounting = context instanceof CacheAccounting counting ? counting : () -> {};
         this.sendsOldValues = sendsOldValues;
+        accounting.prefetchWith(hashes -> byKey.touch(hashes));
     }
 
     /**
@@ -63,13 +55,19 @@ final class PendingUpdates<K, V> {
      */
     void add(Record<K, ?> cause, RowUpdate<K, V> update) {
         Object id = update.after().id();
-        Pending<K, V> pending = byKey.get(id);
-        if (pending == null || pending.forwarded) {
-            pending = new Pending<>(Objects.requireNonNull(update.before()));
-            byKey.put(id, pending);
-            accounting.countCachedUpdate();
+        int hash = id.hashCode();
+        Pending<K, V> pending = byKey.find(id, hash);
+        if (pending == null) {
+            pending = new Pending<>(id, Objects.requireNonNull(update.before()));
+            byKey.add(pending, hash);
+            count();
         } else {
-            unlink(pending);
+            if (pending.forwarded) {
+                pending.forwarded = false;
+                pending.before = Objects.requireNonNull(update.before());
+                count();
+            }
+            byKey.written(pending);
         }
         pending.after = update.after();
         pending.window = cause.key() instanceof Windowed<?> windowed ? windowed.window() : null;
@@ -77,7 +75,11 @@ final class PendingUpdates<K, V> {
         pending.timestamp = update.after().exists() ? update.timestamp() : cause.timestamp();
         pending.headers = copy(cause.headers());
         pending.origin = context.recordMetadata().orElse(null);
-        link(pending);
+    }
+
+    private void count() {
+        unforwarded++;
+        accounting.countCachedUpdate();
     }
 
     private static @Nullable Headers copy(Headers headers) {
@@ -95,7 +97,8 @@ final class PendingUpdates<K, V> {
 
     /** Returns the last forwarded state of a row, given its current state in the store. */
     StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
-        Pending<K, V> pending = byKey.get(current.id());
+        Object id = current.id();
+        Pending<K, V> pending = byKey.find(id, id.hashCode());
         return pending == null || pending.forwarded ? current : pending.before;
     }
 
@@ -106,27 +109,24 @@ final class PendingUpdates<K, V> {
      *     may let the transaction commit
      */
     void emit() {
-        if (oldest == null) {
+        if (unforwarded == 0) {
             return;
         }
+        List<Pending<K, V>> due = new ArrayList<>(byKey.size());
+        byKey.forEach(due::add);
         try {
-            forwardOldest(byKey.size());
+            forward(due);
         } finally {
-            if (oldest == null) {
-                byKey = Maps.newHashMapWithExpectedSize(byKey.size());
-            } else {
-                byKey.values().removeIf(pending -> pending.forwarded);
-            }
+            dropForwarded();
         }
     }
 
-    private void forwardOldest(int count) {
+    private void forward(List<Pending<K, V>> due) {
         StreamsException unreadable = null;
-        for (int due = count; due > 0; due--) {
-            Pending<K, V> pending = Objects.requireNonNull(oldest);
+        for (Pending<K, V> pending : due) {
             // Marked first: a join that receives the update must look up the new row.
-            unlink(pending);
             pending.forwarded = true;
+            unforwarded--;
             if (!pending.after.exists() && !pending.before.exists()) {
                 continue;
             }
@@ -149,33 +149,21 @@ final class PendingUpdates<K, V> {
         }
     }
 
-    private void link(Pending<K, V> pending) {
-        pending.older = newest;
-        if (newest == null) {
-            oldest = pending;
-        } else {
-            newest.newer = pending;
+    private void dropForwarded() {
+        WriteOrderTable<Object, Pending<K, V>> rest = new WriteOrderTable<>(byKey.size());
+        if (unforwarded > 0) {
+            byKey.forEach(pending -> {
+                if (!pending.forwarded) {
+                    rest.add(pending, pending.rowId.hashCode());
+                }
+            });
         }
-        newest = pending;
+        byKey = rest;
     }
 
-    private void unlink(Pending<K, V> pending) {
-        if (pending.older == null) {
-            oldest = pending.newer;
-        } else {
-            pending.older.newer = pending.newer;
-        }
-        if (pending.newer == null) {
-            newest = pending.older;
-        } else {
-            pending.newer.older = pending.older;
-        }
-        // A dead entry in the old generation would otherwise keep all younger ones alive.
-        pending.newer = null;
-    }
-
-    private static final class Pending<K, V> {
-        private final StoredRow<K, V> before;
+    private static final class Pending<K, V> extends WriteOrderTable.Entry<Object> {
+        private final Object rowId;
+        private StoredRow<K, V> before;
         private StoredRow<K, V> after;
         /** The key's window, if it has one: a serialized key does not hold the window's end. */
         private @Nullable Window window;
@@ -184,12 +172,21 @@ final class PendingUpdates<K, V> {
         private boolean forwarded;
         private @Nullable Headers headers;
         private @Nullable RecordMetadata origin;
-        private @Nullable Pending<K, V> older;
-        private @Nullable Pending<K, V> newer;
 
-        Pending(StoredRow<K, V> before) {
+        Pending(Object rowId, StoredRow<K, V> before) {
+            this.rowId = rowId;
             this.before = before;
             this.after = before;
+        }
+
+        @Override
+        protected boolean hasKey(Object id) {
+            return rowId.equals(id);
+        }
+
+        @Override
+        protected int touch() {
+            return rowId.hashCode();
         }
 
         @SuppressWarnings("unchecked") // only a Windowed key has a window

@@ -1,6 +1,7 @@
 package io.streamwright.dsl.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.dsl.fake.FakeContext;
 import io.streamwright.dsl.fake.FakeTableStore;
@@ -131,6 +132,41 @@ final class PendingUpdatesTest {
         assertThat(context.takeForwarded()).isEqualTo(List.of(update("k", "a", null, 1)));
         updates.emit();
         assertThat(context.takeForwarded()).isEqualTo(List.of(update("late", "x", null, 2)));
+    }
+
+    @Test
+    void keyThatIsUpdatedAgainDuringTheEmission_continuesFromTheForwardedValue() {
+        add(updates, update("k", "b", "a", 1));
+        context.forwardingTo((record, child) -> {
+            if (record.timestamp() == 1) {
+                add(updates, update("k", "c", "b", 2));
+            }
+        });
+
+        updates.emit();
+        assertThat(context.takeForwarded()).containsExactly(update("k", "b", "a", 1));
+        assertThat(known("k")).isEqualTo("b");
+        add(updates, update("k", "d", "c", 3));
+        updates.emit();
+
+        assertThat(context.takeForwarded()).containsExactly(update("k", "d", "b", 3));
+    }
+
+    @Test
+    void failureDownstream_leavesTheOtherUpdatesCached() {
+        add(updates, update("failing", "a", null, 1));
+        add(updates, update("other", "b", null, 2));
+        context.forwardingTo((record, child) -> {
+            if (record.key().equals("failing")) {
+                throw new IllegalStateException("downstream");
+            }
+        });
+
+        assertThatThrownBy(updates::emit).hasMessage("downstream");
+        context.takeForwarded();
+        updates.emit();
+
+        assertThat(context.takeForwarded()).containsExactly(update("other", "b", null, 2));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.streamwright.loop.HashSeed;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.List;
 
 /**
  * Hashes and compares serialized keys, eight bytes at a time. The results of {@code hash} and {@link #head} are never
@@ -11,6 +12,7 @@ import java.nio.ByteOrder;
  */
 public final class KeyBytes {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private KeyBytes() {}
@@ -23,15 +25,34 @@ public final class KeyBytes {
     /** Returns the hash of the key in {@code [start, end)}. */
     public static int hash(byte[] bytes, int start, int end) {
         long hash = HashSeed.VALUE + (end - start) * MULTIPLIER;
-        int next = start;
-        for (; next + Long.BYTES <= end; next += Long.BYTES) {
+        for (int next = start; next + Long.BYTES < end; next += Long.BYTES) {
             hash = mix(hash ^ (long) LONGS.get(bytes, next));
         }
-        long tail = 0;
-        for (; next < end; next++) {
-            tail = (tail << Byte.SIZE) | (bytes[next] & 0xFF);
+        return Long.hashCode(mix(mix(hash ^ tail(bytes, start, end))));
+    }
+
+    /** Packs the last eight bytes, or all if there are fewer. Overlapping reads avoid a loop of unpredictable length. */
+    private static long tail(byte[] bytes, int start, int end) {
+        int length = end - start;
+        if (length >= Long.BYTES) {
+            return (long) LONGS.get(bytes, end - Long.BYTES);
         }
-        return Long.hashCode(mix(hash ^ tail));
+        if (length >= Integer.BYTES) {
+            return ((long) (int) INTS.get(bytes, start) << Integer.SIZE)
+                    | Integer.toUnsignedLong((int) INTS.get(bytes, end - Integer.BYTES));
+        }
+        return length == 0
+                ? 0
+                : (bytes[start] & 0xFF) << 16 | (bytes[start + length / 2] & 0xFF) << 8 | (bytes[end - 1] & 0xFF);
+    }
+
+    /** Returns the hash of each key. */
+    public static int[] hashes(List<byte[]> keys) {
+        int[] hashes = new int[keys.size()];
+        for (int index = 0; index < hashes.length; index++) {
+            hashes[index] = hash(keys.get(index));
+        }
+        return hashes;
     }
 
     private static long mix(long bits) {

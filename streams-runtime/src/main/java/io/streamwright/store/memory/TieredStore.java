@@ -31,7 +31,9 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
      */
     private static final long MAX_STORE_BYTES = 1L << 30;
 
-    private static final int CPU_CACHE_BYTES = 1 << 20;
+    /** The size of a store that stays in the CPU cache, although processing keeps filling that with new objects. */
+    private static final int CPU_CACHE_BYTES = 128 << 10;
+
     private static final int MISSES_PER_LOAD = 16;
     /** The fraction of the memory budget below which cache misses also preload other entries from disk. */
     private static final double LOAD_BELOW = 0.75;

@@ -1,0 +1,206 @@
+package io.streamwright.topology;
+
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A hash table for the keys that one transaction writes, which lists its entries in the order of their last writes.
+ * Entries are never removed.
+ *
+ * <p>The hash index and the order are kept in arrays of numbers. A linked hash map would cost a cache miss for each
+ * neighbour that a write relinks, and one more for each colliding entry, even when the key is absent.
+ *
+ * <p>Not thread-safe.
+ *
+ * @param <K> the keys
+ * @param <E> the entries
+ */
+public final class WriteOrderTable<K, E extends WriteOrderTable.Entry<K>> {
+    private static final int MIN_ENTRIES = 8;
+
+    /**
+     * Open addressing with linear probing, at most half full. A slot has a hash in its upper 32 bits and the entry's id
+     * plus one in the lower; 0 marks a free slot.
+     */
+    private long[] slots;
+
+    /** The entries by id. */
+    private Entry<?>[] entries;
+
+    /** The id of each write, oldest first. A write is superseded unless {@link #lastWrites} points to it. */
+    private int[] history;
+
+    /** The position of each entry's last write in {@link #history}, by id. */
+    private int[] lastWrites;
+
+    private int historyLength;
+    private int size;
+
+    /** Receives a sum of the values that {@link #touch} reads, so that the compiler cannot remove those reads. */
+    @SuppressWarnings("UnusedVariable")
+    private int touched;
+
+    /** Creates a table that holds {@code expectedSize} entries without growing. */
+    public WriteOrderTable(int expectedSize) {
+        int capacity = Math.max(MIN_ENTRIES, 2 * Integer.highestOneBit(expectedSize));
+        slots = new long[2 * capacity];
+        entries = new Entry<?>[capacity];
+        lastWrites = new int[capacity];
+        history = new int[capacity];
+    }
+
+    public int size() {
+        return size;
+    }
+
+    /** Returns the entry of a key; null if there is none. The low bits of {@code hash} must be well distributed. */
+    public @Nullable E find(K key, int hash) {
+        int mask = slots.length - 1;
+        for (int slot = hash & mask; slots[slot] != 0; slot = (slot + 1) & mask) {
+            if (hashIn(slots[slot]) == hash) {
+                E entry = get(idIn(slots[slot]));
+                if (entry.hasKey(key)) {
+                    return entry;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static int hashIn(long slot) {
+        return (int) (slot >>> Integer.SIZE);
+    }
+
+    private static int idIn(long slot) {
+        return (int) slot - 1;
+    }
+
+    /** Returns an entry by its {@link Entry#id}. */
+    @SuppressWarnings("unchecked") // only add() stores entries
+    public E get(int id) {
+        return (E) entries[id];
+    }
+
+    /**
+     * Pulls the slots and entries for some hundred hashes into the CPU cache. In these short loops the cache misses
+     * overlap; in separate look-ups each would be waited for.
+     */
+    public void touch(int[] hashes) {
+        int mask = slots.length - 1;
+        int sum = 0;
+        for (int hash : hashes) {
+            sum += (int) slots[hash & mask];
+        }
+        for (int hash : hashes) {
+            long slot = slots[hash & mask];
+            sum += slot != 0 && hashIn(slot) == hash ? entries[idIn(slot)].touch() : 0;
+        }
+        touched = sum;
+    }
+
+    /** Adds an entry as the latest write. The table must have no entry with its key. */
+    public void add(E entry, int hash) {
+        if (size == entries.length) {
+            grow();
+        }
+        Entry<K> added = entry;
+        added.id = size++;
+        entries[added.id] = added;
+        occupy(((long) hash << Integer.SIZE) | (added.id + 1));
+        written(entry);
+    }
+
+    private void grow() {
+        entries = Arrays.copyOf(entries, 2 * size);
+        lastWrites = Arrays.copyOf(lastWrites, 2 * size);
+        long[] full = slots;
+        slots = new long[2 * full.length];
+        for (long moved : full) {
+            if (moved != 0) {
+                occupy(moved);
+            }
+        }
+    }
+
+    private void occupy(long content) {
+        int mask = slots.length - 1;
+        int slot = hashIn(content) & mask;
+        while (slots[slot] != 0) {
+            slot = (slot + 1) & mask;
+        }
+        slots[slot] = content;
+    }
+
+    /** Makes an entry of this table the latest write. */
+    public void written(E entry) {
+        if (historyLength == history.length) {
+            dropSupersededWrites();
+        }
+        lastWrites[entry.id()] = historyLength;
+        history[historyLength++] = entry.id();
+    }
+
+    /** Leaves at least half of the history free, so that the cost per write is constant. */
+    private void dropSupersededWrites() {
+        int kept = 0;
+        for (int position = 0; position < historyLength; position++) {
+            int id = history[position];
+            if (lastWrites[id] == position) {
+                lastWrites[id] = kept;
+                history[kept++] = id;
+            }
+        }
+        historyLength = kept;
+        if (kept > history.length / 2) {
+            history = Arrays.copyOf(history, 2 * history.length);
+        }
+    }
+
+    /** Returns the entry that was written last; null if there is none. */
+    public @Nullable E latest() {
+        return size == 0 ? null : get(history[historyLength - 1]);
+    }
+
+    /** Visits the entries in the order of their last writes. The action must not write to the table. */
+    public void forEach(Consumer<? super E> action) {
+        for (int position = 0; position < historyLength; position++) {
+            if (lastWrites[history[position]] == position) {
+                action.accept(get(history[position]));
+            }
+        }
+    }
+
+    public boolean anyMatch(Predicate<? super E> matches) {
+        for (int id = 0; id < size; id++) {
+            if (matches.test(get(id))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * The base class of entries. An entry belongs to one table at a time.
+     *
+     * @param <K> the keys
+     */
+    public abstract static class Entry<K> {
+        private int id;
+
+        protected Entry() {}
+
+        /** Returns how many entries the table had when this one was added. */
+        public final int id() {
+            return id;
+        }
+
+        protected abstract boolean hasKey(K key);
+
+        /** Reads the memory that a look-up of this entry will need, and returns any number that depends on it. */
+        protected int touch() {
+            return id;
+        }
+    }
+}
