@@ -5,6 +5,14 @@ import java.util.function.ToDoubleFunction;
 
 /** The results of one workload with a feature turned on and off. */
 record Comparison<R>(Results<R> on, Results<R> off) {
+    Comparison() {
+        this(new Results<>(), new Results<>());
+    }
+
+    Results<R> side(boolean isOn) {
+        return isOn ? on : off;
+    }
+
     void print(String title, String format, ToDoubleFunction<R> figure, Console console) {
         new Table<>(title, on)
                 .median("median on", format, figure)

@@ -2,6 +2,7 @@ package io.streamwright.benchmarks;
 
 import com.google.common.math.Quantiles;
 import io.streamwright.benchmarks.trial.Engine;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,11 @@ import java.util.stream.DoubleStream;
 record Results<R>(Map<Engine, List<R>> runs) {
     Results() {
         this(new EnumMap<>(Engine.class));
+    }
+
+    /** Returns the modifiable list of an engine's results. */
+    List<R> of(Engine engine) {
+        return runs.computeIfAbsent(engine, key -> new ArrayList<>());
     }
 
     double median(Engine engine, ToDoubleFunction<R> figure) {

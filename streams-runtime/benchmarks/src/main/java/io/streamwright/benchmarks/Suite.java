@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +28,9 @@ final class Suite {
 
     /** A tenth of 1,000,000 rows with a 96-byte key, a sum and a timestamp. */
     private static final long SMALL_BUDGET_BYTES = 11_200_000;
+
+    /** Whether a feature is on in consecutive trials. This order cancels a steady drift of the machine and the broker. */
+    private static final List<Boolean> ON_AND_OFF = List.of(true, false, false, true);
 
     private final Testbed testbed;
     private final Console console;
@@ -164,26 +168,53 @@ final class Suite {
             throws IOException, InterruptedException {
         Function<Engine, Input> paced = engine ->
                 Workload.LATENCY.input(engine).withRecords(Latency.inputRecords(rate(engine), testbed.seconds()));
-        Comparison<Throughput> rates = compareWatermarks(engines, Trial.Mode.REHEARSED, input, this::measureThroughput);
+        Comparison<Throughput> rates = new Comparison<>();
+        for (int run = 1; run <= runs; run++) {
+            for (Engine engine : engines) {
+                alternateWatermarks(engine, input.apply(engine), rates);
+            }
+        }
         // The first of these trials is several times slower, while the broker compiles its code for the offset queries.
         runEach(engines, Trial.Mode.LATENCY, paced, watermarks(true), this::measureLatency, new Results<>());
-        Comparison<Latency> latencies = compareWatermarks(engines, Trial.Mode.LATENCY, paced, this::measureLatency);
+        Comparison<Latency> latencies = new Comparison<>();
+        for (int run = 1; run <= runs; run++) {
+            for (boolean on : ON_AND_OFF) {
+                runEach(engines, Trial.Mode.LATENCY, paced, watermarks(on), this::measureLatency, latencies.side(on));
+            }
+        }
         rates.print("watermarks, records/s", "%,.0f", Throughput::recordsPerSecond, console);
         latencies.print("watermarks, p50 ms", "%.0f", Latency::p50Ms, console);
         latencies.print("watermarks, p99 ms", "%.0f", Latency::p99Ms, console);
     }
 
-    private <R> Comparison<R> compareWatermarks(
-            List<Engine> engines, Trial.Mode mode, Function<Engine, Input> input, Measurement<R> measurement)
+    /**
+     * Measures throughput with and without watermarks in one JVM, three times in the order {@link #ON_AND_OFF}, of which
+     * the first is the warm-up. Separate JVMs differ by more than watermarks cost, mostly in the work of their compilers.
+     */
+    private void alternateWatermarks(Engine engine, Input input, Comparison<Throughput> rates)
             throws IOException, InterruptedException {
-        Comparison<R> results = new Comparison<>(new Results<>(), new Results<>());
-        for (int run = 1; run <= runs; run++) {
-            // This order cancels a steady drift of the machine and the broker.
-            for (boolean on : List.of(true, false, false, true)) {
-                runEach(engines, mode, input, watermarks(on), measurement, on ? results.on() : results.off());
-            }
+        List<Boolean> order = Collections.nCopies(3, ON_AND_OFF).stream()
+                .flatMap(List::stream)
+                .toList();
+        List<Trial> trials = new ArrayList<>();
+        for (boolean on : order) {
+            trials.add(testbed.prepare(engine, Trial.Mode.WHOLE, input, watermarks(on)));
         }
-        return results;
+        try (TrialProcess process = testbed.launch(trials)) {
+            List<Throughput> results = process.awaitResults(Throughput.class);
+            for (int index = 0; index < trials.size(); index++) {
+                testbed.check(trials.get(index), results.get(index).steps());
+            }
+            for (int index = ON_AND_OFF.size(); index < trials.size(); index++) {
+                rates.side(order.get(index)).of(engine).add(results.get(index));
+            }
+            console.err().printf(Locale.ROOT, "%s: output of %d trials correct%n", engine, trials.size());
+        } catch (RuntimeException failure) {
+            failed(engine, failure);
+        }
+        for (Trial trial : trials) {
+            testbed.discard(trial);
+        }
     }
 
     private static Map<String, String> watermarks(boolean enabled) {
@@ -266,7 +297,7 @@ final class Suite {
             throws IOException, InterruptedException {
         for (Engine engine : engines) {
             long startNanos = System.nanoTime();
-            List<R> passed = results.runs().computeIfAbsent(engine, key -> new ArrayList<>());
+            List<R> passed = results.of(engine);
             Trial trial = testbed.prepare(engine, mode, input.apply(engine), settings);
             long preparedNanos = System.nanoTime();
             try {
@@ -279,11 +310,15 @@ final class Suite {
                                 (preparedNanos - startNanos) / 1e9,
                                 (System.nanoTime() - preparedNanos) / 1e9);
             } catch (RuntimeException failure) {
-                allPassed = false;
-                console.printLine("%nFAILED: %s: %s", engine, failure);
+                failed(engine, failure);
             }
             testbed.discard(trial);
         }
+    }
+
+    private void failed(Engine engine, RuntimeException failure) {
+        allPassed = false;
+        console.printLine("%nFAILED: %s: %s", engine, failure);
     }
 
     private interface Measurement<R> {

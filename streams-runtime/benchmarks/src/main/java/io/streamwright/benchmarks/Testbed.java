@@ -111,7 +111,11 @@ final class Testbed implements AutoCloseable {
     }
 
     TrialProcess launch(Trial trial) throws IOException {
-        return new TrialProcess(trial, jvmOptions);
+        return launch(List.of(trial));
+    }
+
+    TrialProcess launch(List<Trial> inOneJvm) throws IOException {
+        return new TrialProcess(inOneJvm, jvmOptions);
     }
 
     /** Checks that the committed output is correct and accounts for at least this many steps. */

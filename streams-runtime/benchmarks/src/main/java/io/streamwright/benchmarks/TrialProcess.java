@@ -17,19 +17,24 @@ import java.util.concurrent.TimeUnit;
 final class TrialProcess implements AutoCloseable {
     private static final int SHOWN_LOG_LINES = 60;
 
-    private final Trial trial;
+    private final List<Trial> trials;
     private final Path logFile;
     private final Process process;
 
-    TrialProcess(Trial trial, List<String> jvmOptions) throws IOException {
-        this.trial = trial;
+    /** Starts a JVM that runs trials of one engine, one after the other. */
+    TrialProcess(List<Trial> trials, List<String> jvmOptions) throws IOException {
+        this.trials = trials;
+        Trial trial = trials.get(0);
         logFile = trial.directory().resolve("engine.log");
-        Path description = Files.write(trial.directory().resolve("trial.json"), Json.write(trial));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Xmx1g", "-XX:+ExitOnOutOfMemoryError", "-Djava.io.tmpdir=" + trial.directory()));
         command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", classPath(trial.engine()), TrialMain.class.getName(), description.toString()));
+        command.addAll(List.of("-cp", classPath(trial.engine()), TrialMain.class.getName()));
+        for (Trial each : trials) {
+            command.add(Files.write(each.directory().resolve("trial.json"), Json.write(each))
+                    .toString());
+        }
         process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(logFile.toFile())
@@ -57,7 +62,14 @@ final class TrialProcess implements AutoCloseable {
     }
 
     <T> T awaitResult(Class<T> type) throws IOException, InterruptedException {
-        long limitSeconds = 90 + 10L * trial.seconds() + trial.input().records() / 100_000;
+        return awaitResults(type).get(0);
+    }
+
+    /** Returns the result of each trial, in order. */
+    <T> List<T> awaitResults(Class<T> type) throws IOException, InterruptedException {
+        long limitSeconds = trials.stream()
+                .mapToLong(trial -> 90 + 10L * trial.seconds() + trial.input().records() / 100_000)
+                .sum();
         boolean ended = process.waitFor(limitSeconds, TimeUnit.SECONDS);
         if (!ended || process.exitValue() != 0) {
             List<String> log = Files.readAllLines(logFile);
@@ -67,7 +79,11 @@ final class TrialProcess implements AutoCloseable {
                     + "; the log ends with:\n"
                     + String.join("\n", log.subList(Math.max(0, log.size() - SHOWN_LOG_LINES), log.size())));
         }
-        return Json.read(Files.readAllBytes(trial.resultFile()), type);
+        List<T> results = new ArrayList<>();
+        for (Trial trial : trials) {
+            results.add(Json.read(Files.readAllBytes(trial.resultFile()), type));
+        }
+        return results;
     }
 
     @Override

@@ -39,7 +39,7 @@ enum Workload {
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
             case JOIN -> new Input(Pipeline.JOIN, (embedded ? 12 : 8) * MILLION, 4, 0);
             case JSON -> new Input(Pipeline.JSON, 4 * MILLION, 4, 0);
-            case WATERMARKS -> new Input(Pipeline.JSON, MILLION, 4, 0);
+            case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
         };
     }

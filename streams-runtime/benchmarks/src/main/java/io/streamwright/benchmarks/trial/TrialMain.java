@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The main class of the measured JVM. Its argument is a file with a {@link Trial} as JSON. */
+/** The main class of the measured JVM. Each argument is a file with a {@link Trial} as JSON, and they run in order. */
 public final class TrialMain {
     /** In a recovery trial, user code throws this many records after the state is full. */
     public static final int RECORDS_BEFORE_FAILURE = 500;
@@ -19,20 +19,21 @@ public final class TrialMain {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fail(failure));
         Thread watchdog = new Thread(TrialMain::haltWithDriver, "watchdog");
         watchdog.start();
-        Trial trial = Json.read(Files.readAllBytes(Path.of(args[0])), Trial.class);
-        if (trial.mode() == Trial.Mode.RECOVERY) {
-            Probe.failAt((long) trial.input().keys() + RECORDS_BEFORE_FAILURE);
-            trial.engine().start(trial);
-            watchdog.join();
-        } else {
+        for (String file : args) {
+            Trial trial = Json.read(Files.readAllBytes(Path.of(file)), Trial.class);
+            if (trial.mode() == Trial.Mode.RECOVERY) {
+                Probe.failAt((long) trial.input().keys() + RECORDS_BEFORE_FAILURE);
+                trial.engine().start(trial);
+                watchdog.join();
+            }
             Object result = switch (trial.mode()) {
                 case LATENCY -> Latency.measure(trial);
                 case INSPECTED -> PageCost.measure(trial);
                 default -> Throughput.measure(trial);
             };
             Files.write(trial.resultFile(), Json.write(result));
-            System.exit(0);
         }
+        System.exit(0);
     }
 
     /** Ends the trial at once, without a result. */
