@@ -153,6 +153,7 @@ final class KafkaLogClient implements LogClient {
     public TransactionalWriter openWriter(WriterOptions options) {
         checkOpen();
         OptionalInt partitions = limits.partitionsOf(options.load());
+        ends.completeLastAbort(options);
         ProducerSizing sizing = new ProducerSizing(
                 Runtime.getRuntime().maxMemory(), options.load().writers(), partitions, limits.leastMessageBytes());
         Map<String, Object> config = settings.producer(options, sizing);

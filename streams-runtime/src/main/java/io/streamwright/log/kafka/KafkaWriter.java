@@ -54,14 +54,13 @@ import org.jspecify.annotations.Nullable;
 final class KafkaWriter implements TransactionalWriter {
     private final Producer<byte[], byte[]> producer;
     private final AclFailures acls;
-    private final Duration transactionTimeout;
-    private final WriterOptions.Completion completion;
     private final RecordLimits limits;
     private final RecordValidation validation;
     private final SendWindow window;
     private final OffsetLimits offsetLimits;
     private final Executor blockingCalls;
     private final TransactionEnds ends;
+    private final WriterOptions options;
     private final Clock clock;
     private final String transactionalId;
     private final WriterCallOrder<OpenTransaction> order;
@@ -91,14 +90,13 @@ final class KafkaWriter implements TransactionalWriter {
         this.producer = producer;
         this.acls = acls;
         this.transactionalId = options.transactionalId();
-        this.transactionTimeout = options.transactionTimeout();
-        this.completion = options.completion();
         this.limits = limits;
         this.validation = new RecordValidation(limits, clock);
         this.window = window;
         this.offsetLimits = offsetLimits;
         this.blockingCalls = blockingCalls;
         this.ends = ends;
+        this.options = options;
         this.clock = clock;
         this.order = new WriterCallOrder<>(transactionalId);
     }
@@ -237,10 +235,15 @@ final class KafkaWriter implements TransactionalWriter {
         return open;
     }
 
+    private boolean isTooOld(OpenTransaction open) {
+        return open.isOlderThan(options.transactionTimeout().toNanos(), clock.nanoTime());
+    }
+
     private void failIfTooOld(OpenTransaction open) {
-        if (!order.isEndRequested() && open.isOlderThan(transactionTimeout.toNanos(), clock.nanoTime())) {
+        if (!order.isEndRequested() && isTooOld(open)) {
             open.fail(new TransactionAbortableException("transaction of " + transactionalId
-                    + " was open for longer than its timeout of " + transactionTimeout.toMillis()
+                    + " was open for longer than its timeout of "
+                    + options.transactionTimeout().toMillis()
                     + " ms, after which the broker aborts it: abort it here too, then write it again; commit more often or"
                     + " raise the transaction timeout if that happens again"));
         }
@@ -322,7 +325,7 @@ final class KafkaWriter implements TransactionalWriter {
             throwFailureOf(open); // a send failure is more informative
             throw refusedId(KafkaFailures.of(failure));
         }
-        switch (completion) {
+        switch (options.completion()) {
             case VISIBLE -> ends.awaitVisible(transactionalId);
             case DECIDED -> ends.defer(transactionalId);
         }
@@ -343,16 +346,19 @@ final class KafkaWriter implements TransactionalWriter {
             return CompletableFuture.failedFuture(new ProducerFencedException("whether the transaction of "
                     + transactionalId + " is committed is not known: reopen the transactional id, which decides it"));
         }
-        return end(open, false, this::abortWithProducer);
+        return end(open, false, () -> abortWithProducer(open));
     }
 
-    private @Nullable Void abortWithProducer() {
+    private @Nullable Void abortWithProducer(OpenTransaction open) {
         try {
             producer.abortTransaction();
         } catch (RuntimeException failure) {
             throw KafkaFailures.ofAbort(transactionalId, failure);
         }
         ends.awaitVisible(transactionalId);
+        if (isTooOld(open)) { // a restarting broker may have aborted it
+            ends.completeLastAbort(options);
+        }
         return null;
     }
 

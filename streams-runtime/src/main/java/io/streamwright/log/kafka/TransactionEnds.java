@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.time.Duration;
@@ -47,6 +48,11 @@ final class TransactionEnds {
      */
     void awaitVisible(String transactionalId) {
         await(Set.of(transactionalId), LIMIT);
+    }
+
+    /** Writes the markers that a writer's last transaction lacks if it was aborted; see {@link MissingMarkers#write}. */
+    void completeLastAbort(WriterOptions writer) {
+        new MissingMarkers(admin).write(writer);
     }
 
     /**

@@ -24,6 +24,10 @@ import org.apache.kafka.common.errors.WakeupException;
 @SuppressWarnings({"deprecation", "removal"}) // older clients lack the replacements
 final class VersionedCalls {
     private static final boolean HAS_NEXT_OFFSETS = hasMethod(ConsumerRecords.class, ".nextOffsets(");
+
+    /** Whether producers use transaction version 2 where brokers offer it. Like KIP-1094, it came with release 4.0. */
+    static final boolean HAS_TRANSACTION_VERSION_2 = HAS_NEXT_OFFSETS;
+
     private static final boolean HAS_LIST_GROUPS = hasMethod(Admin.class, ".listGroups(");
     private static final boolean HAS_CLOSE_OPTIONS = hasMethod(Consumer.class, ".CloseOptions)");
 
