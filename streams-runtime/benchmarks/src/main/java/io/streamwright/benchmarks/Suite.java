@@ -183,6 +183,7 @@ final class Suite {
             }
         }
         rates.print("watermarks, records/s", "%,.0f", Throughput::recordsPerSecond, console);
+        rates.print("watermarks, app CPU s/M", "%.1f", run -> 1e6 * run.cpuSeconds() / run.records(), console);
         latencies.print("watermarks, p50 ms", "%.0f", Latency::p50Ms, console);
         latencies.print("watermarks, p99 ms", "%.0f", Latency::p99Ms, console);
     }
