@@ -61,8 +61,8 @@
         <errorprone.off>-Xep:ArrayRecordComponent:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:InlineMeSuggester:OFF -Xep:DoNotCallSuggester:OFF</errorprone.off>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-        <!-- Tests that replay a seed read it from here: mvn test -Dtest=... -Dsim.seed=N -->
-        <surefire.argLine>-Xmx1g -XX:+UseSerialGC</surefire.argLine>
+        <!-- Tests are too short to repay the optimizing compiler. Long runs turn it on: -Dsurefire.argLine=-Xmx1g -->
+        <surefire.argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.argLine>
     </properties>
 
     <dependencyManagement>
