@@ -67,12 +67,7 @@ final class Compactor {
                 stoppedByLagAtMs = pass.nowMs();
                 break;
             }
-            for (LogRecord record : pass.committed(batch)) {
-                byte[] key = record.key();
-                if (key != null) {
-                    latest.put(key, record.offset());
-                }
-            }
+            latest.putAll(pass.committed(batch));
             endOffset = batch.nextOffset();
             if (pass.isFull(latest)) {
                 break;
@@ -172,11 +167,16 @@ final class Compactor {
 
         private List<LogRecord> survivors(RecordBatch batch) {
             List<LogRecord> kept = new ArrayList<>();
-            for (LogRecord record : pass.committed(batch)) {
-                byte[] key = record.key();
-                boolean isTombstone = key != null && record.value() == null;
-                if ((key != null && isOverwritten(key, record.offset()))
-                        || (isTombstone && record.offset() < horizon)) {
+            List<LogRecord> records = pass.committed(batch);
+            boolean isMapped = batch.baseOffset() >= dirtyOffset && batch.nextOffset() <= endOffset;
+            long[] lookedUp = isMapped ? null : latest.getAll(records);
+            for (int index = 0; index < records.size(); index++) {
+                LogRecord record = records.get(index);
+                boolean hasKey = record.key() != null;
+                boolean isTombstone = hasKey && record.value() == null;
+                boolean isOverwritten =
+                        hasKey && (lookedUp == null ? !isLatest(record.offset()) : lookedUp[index] > record.offset());
+                if (isOverwritten || (isTombstone && record.offset() < horizon)) {
                     continue;
                 }
                 kept.add(record);
@@ -187,15 +187,12 @@ final class Compactor {
             return kept;
         }
 
-        /** Returns whether the key has a later record. Must be called in offset order. */
-        private boolean isOverwritten(byte[] key, long offset) {
-            if (offset < dirtyOffset || offset >= endOffset) {
-                return latest.get(key) > offset;
-            }
+        /** Returns whether a mapped record is the last of its key. Must be called in offset order. */
+        private boolean isLatest(long offset) {
             while (latestOffsets[nextLatest] < offset) {
                 nextLatest++;
             }
-            return latestOffsets[nextLatest] != offset;
+            return latestOffsets[nextLatest] == offset;
         }
 
         private static long sizeOf(List<RecordBatch> batches) {

@@ -2,9 +2,11 @@ package io.streamwright.log.embedded.cleaner;
 
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
+import io.streamwright.log.LogRecord;
 import io.streamwright.loop.HashSeed;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Maps keys to their latest offsets, packed in two arrays. It compares whole keys, so a hash collision cannot delete a
@@ -29,8 +31,45 @@ final class OffsetMap {
 
     private int count;
 
-    void put(byte[] key, long offset) {
-        int hash = hash(key);
+    /** Receives a sum of the values that {@link #prefetch} reads, so that the compiler cannot remove those reads. */
+    @SuppressWarnings("UnusedVariable")
+    private int touched;
+
+    /** Enters the offsets of records, which must be in offset order. Ignores those without a key. */
+    void putAll(List<LogRecord> records) {
+        int[] hashes = prefetch(records);
+        for (int index = 0; index < hashes.length; index++) {
+            byte[] key = records.get(index).key();
+            if (key != null) {
+                put(key, hashes[index], records.get(index).offset());
+            }
+        }
+    }
+
+    /**
+     * Returns the hash of each record's key, and pulls the entries into the CPU cache. In these short loops the cache
+     * misses overlap; in separate look-ups each would be waited for.
+     */
+    private int[] prefetch(List<LogRecord> records) {
+        int[] hashes = new int[records.size()];
+        for (int index = 0; index < hashes.length; index++) {
+            byte[] key = records.get(index).key();
+            hashes[index] = key == null ? 0 : hash(key);
+        }
+        int mask = slots.length - 1;
+        byte[] packed = entries.array();
+        int sum = 0;
+        for (int hash : hashes) {
+            sum += (int) slots[hash & mask];
+        }
+        for (int hash : hashes) {
+            sum += packed[(int) slots[hash & mask]];
+        }
+        touched = sum;
+        return hashes;
+    }
+
+    private void put(byte[] key, int hash, long offset) {
         int slot = find(key, hash);
         if (slots[slot] != 0) {
             entries.putLong((int) slots[slot], offset);
@@ -47,10 +86,16 @@ final class OffsetMap {
         }
     }
 
-    /** Returns the key's latest offset, or {@link #NONE}. */
-    long get(byte[] key) {
-        long entry = slots[find(key, hash(key))];
-        return entry == 0 ? NONE : entries.getLong((int) entry);
+    /** Returns the latest offset of each record's key, or {@link #NONE}. */
+    long[] getAll(List<LogRecord> records) {
+        int[] hashes = prefetch(records);
+        long[] offsets = new long[hashes.length];
+        for (int index = 0; index < hashes.length; index++) {
+            byte[] key = records.get(index).key();
+            long entry = key == null ? 0 : slots[find(key, hashes[index])];
+            offsets[index] = entry == 0 ? NONE : entries.getLong((int) entry);
+        }
+        return offsets;
     }
 
     /** Returns the latest offsets of all keys, in ascending order. */
