@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -81,14 +82,16 @@ final class SocketFuzzTest {
             fuzzServer(socket, random, frames / 40);
             sendExtremeSizes(socket);
             List<SocketChannel> stalled = new ArrayList<>();
-            for (int i = 0; i < ClientQuota.MAX_CONNECTIONS + 20; i++) {
-                SocketChannel channel = await().pollDelay(Duration.ZERO)
-                        .pollInSameThread()
-                        .ignoreException(SocketException.class)
-                        .until(socket::connect, Objects::nonNull);
-                channel.write(ByteBuffer.wrap(Ints.toByteArray(Request.MAX_BYTES), 0, i % 5));
-                stalled.add(channel);
+            while (stalled.size() <= ClientQuota.MAX_CONNECTIONS + 20) {
+                stalled.add(stall(whenAccepted(socket::connect), stalled.size()));
             }
+            assertThatThrownBy(() -> {
+                        while (stalled.size() < 10 * ClientQuota.MAX_CONNECTIONS) {
+                            stalled.add(stall(socket.connect(), stalled.size()));
+                        }
+                    })
+                    .as("the listener's backlog fills up")
+                    .isInstanceOf(SocketException.class);
             try (Connection healthy = begin(socket)) {
                 healthy.call(Request.APPEND, chunk());
                 assertThat(healthy.call(Request.COMMIT, Request.None.NONE).nextOffsets())
@@ -169,8 +172,23 @@ final class SocketFuzzTest {
         return channel.read(channel.readLength(Request.MAX_BYTES, TIMEOUT), TIMEOUT);
     }
 
-    private static Connection begin(SocketFile socket) throws IOException {
-        Connection connection = new SocketConnection(socket);
+    /** Sends none, some or all of the length of a request that never follows. */
+    private static SocketChannel stall(SocketChannel channel, int index) throws IOException {
+        channel.write(ByteBuffer.wrap(Ints.toByteArray(Request.MAX_BYTES), 0, index % 5));
+        return channel;
+    }
+
+    /** Retries while the listener's backlog is full, as {@code SharedDirectory} does for real clients. */
+    private static <T> T whenAccepted(Callable<T> connect) {
+        return await().pollDelay(Duration.ZERO)
+                .atMost(TIMEOUT)
+                .pollInSameThread()
+                .ignoreException(SocketException.class)
+                .until(connect, Objects::nonNull);
+    }
+
+    private static Connection begin(SocketFile socket) {
+        Connection connection = whenAccepted(() -> new SocketConnection(socket));
         connection.call(Request.RESUME_PRODUCER, Map.entry(WRITER, connection.call(Request.INIT_PRODUCER, WRITER)));
         connection.call(Request.BEGIN, Request.None.NONE);
         return connection;
