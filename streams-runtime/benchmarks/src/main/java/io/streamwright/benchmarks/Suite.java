@@ -13,13 +13,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 
 /** Runs workloads and prints a table for each. A failed trial is reported and gives no figures. Owned by the driver's main thread. */
 final class Suite {
@@ -171,16 +171,15 @@ final class Suite {
         Comparison<Throughput> rates = new Comparison<>();
         for (int run = 1; run <= runs; run++) {
             for (Engine engine : engines) {
-                alternateWatermarks(engine, input.apply(engine), rates);
+                List<Trial> trials = alternating(engine, Trial.Mode.WHOLE, input.apply(engine), 3);
+                compare(trials, 1, Throughput.class, Throughput::steps, rates);
             }
         }
-        // The first of these trials is several times slower, while the broker compiles its code for the offset queries.
-        runEach(engines, Trial.Mode.LATENCY, paced, watermarks(true), this::measureLatency, new Results<>());
         Comparison<Latency> latencies = new Comparison<>();
-        for (int run = 1; run <= runs; run++) {
-            for (boolean on : ON_AND_OFF) {
-                runEach(engines, Trial.Mode.LATENCY, paced, watermarks(on), this::measureLatency, latencies.side(on));
-            }
+        for (Engine engine : engines) {
+            // Latency keeps falling for over a minute, while the compilers of the application and the broker work.
+            List<Trial> trials = alternating(engine, Trial.Mode.LATENCY, paced.apply(engine), 3 + runs);
+            compare(trials, 2, Latency.class, result -> paced.apply(engine).records(), latencies);
         }
         rates.print("watermarks, records/s", "%,.0f", Throughput::recordsPerSecond, console);
         rates.print("watermarks, app CPU s/M", "%.1f", run -> 1e6 * run.cpuSeconds() / run.records(), console);
@@ -188,26 +187,37 @@ final class Suite {
         latencies.print("watermarks, p99 ms", "%.0f", Latency::p99Ms, console);
     }
 
-    /**
-     * Measures throughput with and without watermarks in one JVM, three times in the order {@link #ON_AND_OFF}, of which
-     * the first is the warm-up. Separate JVMs differ by more than watermarks cost, mostly in the work of their compilers.
-     */
-    private void alternateWatermarks(Engine engine, Input input, Comparison<Throughput> rates)
+    /** Prepares trials with and without watermarks, in rounds of the order {@link #ON_AND_OFF}. */
+    private List<Trial> alternating(Engine engine, Trial.Mode mode, Input input, int rounds)
             throws IOException, InterruptedException {
-        List<Boolean> order = Collections.nCopies(3, ON_AND_OFF).stream()
-                .flatMap(List::stream)
-                .toList();
         List<Trial> trials = new ArrayList<>();
-        for (boolean on : order) {
-            trials.add(testbed.prepare(engine, Trial.Mode.WHOLE, input, watermarks(on)));
+        for (int index = 0; index < rounds * ON_AND_OFF.size(); index++) {
+            trials.add(testbed.prepare(engine, mode, input, watermarks(isOn(index))));
         }
+        return trials;
+    }
+
+    private static boolean isOn(int trialIndex) {
+        return ON_AND_OFF.get(trialIndex % ON_AND_OFF.size());
+    }
+
+    /**
+     * Runs {@link #alternating} trials in one JVM, and adds the figures after the warm-up to {@code comparison}. Separate
+     * JVMs differ by more than watermarks cost, mostly in the work of their compilers.
+     *
+     * @param steps returns how many steps the output of a trial must account for
+     */
+    private <R> void compare(
+            List<Trial> trials, int warmUpRounds, Class<R> type, ToLongFunction<R> steps, Comparison<R> comparison)
+            throws IOException, InterruptedException {
+        Engine engine = trials.get(0).engine();
         try (TrialProcess process = testbed.launch(trials)) {
-            List<Throughput> results = process.awaitResults(Throughput.class);
+            List<R> results = process.awaitResults(type);
             for (int index = 0; index < trials.size(); index++) {
-                testbed.check(trials.get(index), results.get(index).steps());
+                testbed.check(trials.get(index), steps.applyAsLong(results.get(index)));
             }
-            for (int index = ON_AND_OFF.size(); index < trials.size(); index++) {
-                rates.side(order.get(index)).of(engine).add(results.get(index));
+            for (int index = warmUpRounds * ON_AND_OFF.size(); index < trials.size(); index++) {
+                comparison.side(isOn(index)).of(engine).add(results.get(index));
             }
             console.err().printf(Locale.ROOT, "%s: output of %d trials correct%n", engine, trials.size());
         } catch (RuntimeException failure) {
