@@ -6,7 +6,7 @@ import java.util.Queue;
 
 /**
  * Limits the total memory of the recently written batches that all partitions cache for readers, evicting the oldest
- * first.
+ * first. It keeps only batches that a reader has yet to reach: others would just be copied by the garbage collector.
  *
  * <p>Confined to the log's event loop.
  */
@@ -25,13 +25,14 @@ public final class TailCache {
 
     /** Caches a written batch, evicting older ones as needed. */
     public void add(PartitionView view, RecordBatch batch) {
-        if (cost(batch) > maxBytes) {
+        if (cost(batch) > maxBytes || !view.hasReaderBefore(batch.nextOffset())) {
             return;
         }
         view.cache(batch);
         oldestFirst.add(new Cached(view, batch));
         bytes += cost(batch);
-        while (bytes > maxBytes) {
+        while (bytes > maxBytes
+                || (!oldestFirst.isEmpty() && oldestFirst.element().wasRead())) {
             Cached oldest = oldestFirst.remove();
             oldest.view.drop(oldest.batch);
             bytes -= cost(oldest.batch);
@@ -42,5 +43,9 @@ public final class TailCache {
         return (long) batch.sizeBytes() + BYTES_PER_BATCH;
     }
 
-    private record Cached(PartitionView view, RecordBatch batch) {}
+    private record Cached(PartitionView view, RecordBatch batch) {
+        boolean wasRead() {
+            return !view.hasReaderBefore(batch.nextOffset());
+        }
+    }
 }

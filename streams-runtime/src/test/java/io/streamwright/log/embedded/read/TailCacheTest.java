@@ -6,11 +6,18 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.embedded.batch.BatchBuilder;
 import io.streamwright.log.embedded.batch.RecordBatch;
 import io.streamwright.log.embedded.storage.PartitionKey;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Retention and size accounting of the tail cache. */
 final class TailCacheTest {
     private final PartitionView view = new PartitionView(new PartitionKey(0, "t", 0), PartitionVisibility.EMPTY);
+    private final PartitionCursor reader = new PartitionCursor(view.key().topicPartition(), view, new ReaderSignal());
+
+    @BeforeEach
+    void assignReader() {
+        view.addReader(reader);
+    }
 
     private static RecordBatch batchAt(long offset) {
         BatchBuilder builder = new BatchBuilder();
@@ -33,6 +40,26 @@ final class TailCacheTest {
         assertThat(view.cached(97)).isNull();
         assertThat(view.cached(98)).isNotNull();
         assertThat(view.cached(99)).isNotNull();
+    }
+
+    @Test
+    void partitionWithoutReaders_isNotCached() {
+        view.removeReader(reader);
+        new TailCache(1 << 20).add(view, batchAt(0));
+        assertThat(view.cached(0)).isNull();
+    }
+
+    @Test
+    void batchThatWasRead_isEvictedByTheNextWrite() {
+        TailCache cache = new TailCache(1 << 20);
+        cache.add(view, batchAt(0));
+        cache.add(view, batchAt(1));
+
+        reader.seek(1);
+        cache.add(view, batchAt(2));
+
+        assertThat(view.cached(0)).isNull();
+        assertThat(view.cached(1)).isNotNull();
     }
 
     @Test
