@@ -9,11 +9,12 @@ package io.streamwright.store.committed;
  * @param writeBufferBytes size of a store's write buffer in RocksDB
  * @param flushAfterBytes committed bytes after which a flush is due
  * @param flushAfterRecords committed records after which a flush is due
- * @param maxDeferralMs time since the previous flush until which a due flush may be deferred
+ * @param maxDeferralMs time since the previous flush until which a due flush may be deferred; twice as long while
+ *     other tasks are flushing
  */
 public record FlushLimits(long writeBufferBytes, long flushAfterBytes, long flushAfterRecords, long maxDeferralMs) {
     /**
-     * The default limits, with which a restart after a crash replays ten seconds of changelog or 20,000 records per
+     * The default limits, with which a restart after a crash replays ten to twenty seconds of changelog or 20,000 records per
      * task, whichever is more, but at most a million records.
      */
     public static final FlushLimits DEFAULT = new FlushLimits(16L << 20, 8L << 20, 20_000, 10_000);

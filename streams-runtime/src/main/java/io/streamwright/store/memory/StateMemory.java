@@ -3,6 +3,7 @@ package io.streamwright.store.memory;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -15,6 +16,9 @@ public final class StateMemory {
     /** The budget of all active tasks and global stores in this process. */
     public static final StateMemory PROCESS = new StateMemory();
 
+    /** More flushes at once would take processors from the workers. */
+    private static final int MAX_FLUSHES = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
     /**
      * The stores that share the budget, each with the budget size that its application configured. Changed under this
      * object's monitor, together with {@code maxBytes}.
@@ -22,6 +26,9 @@ public final class StateMemory {
     private final Map<Member, Long> members = new ConcurrentHashMap<>();
 
     private final AtomicLong usedBytes = new AtomicLong();
+    /** The number of running background flushes, each of which holds a copy of its entries outside the budget. */
+    private final AtomicInteger flushes = new AtomicInteger();
+
     private volatile long maxBytes = Long.MAX_VALUE;
 
     /** Creates a budget that is separate from the process's. */
@@ -54,6 +61,19 @@ public final class StateMemory {
     /** Returns whether less than a fraction of the budget is used. */
     boolean isBelow(double fraction) {
         return usedBytes() < fraction * maxBytes;
+    }
+
+    void flushStarted() {
+        flushes.incrementAndGet();
+    }
+
+    void flushEnded() {
+        flushes.decrementAndGet();
+    }
+
+    /** Returns whether so many flushes are running that one which can wait should do so. */
+    boolean isBusyFlushing() {
+        return flushes.get() >= MAX_FLUSHES;
     }
 
     /** Evicts until the budget is met. The caller must hold no storage lock, since this takes those of other tasks. */

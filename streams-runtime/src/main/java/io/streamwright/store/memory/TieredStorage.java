@@ -65,7 +65,7 @@ public final class TieredStorage implements CommittedStorage {
         this.memoryMaxBytes = memoryMaxBytes;
         this.limits = limits;
         this.clock = clock;
-        this.writeBehind = new WriteBehind(task, disk);
+        this.writeBehind = new WriteBehind(task, disk, memory);
         this.flushedAtNanos = clock.nanoTime();
     }
 
@@ -126,8 +126,10 @@ public final class TieredStorage implements CommittedStorage {
     }
 
     private boolean isFlushDue() {
-        boolean mayDefer = !hasUnloggedChanges
-                && TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - flushedAtNanos) < limits.maxDeferralMs();
+        // Tasks that started together are due together. Taking turns leaves the workers their processors.
+        long maxDeferralMs = (memory.isBusyFlushing() ? 2 : 1) * limits.maxDeferralMs();
+        boolean mayDefer =
+                !hasUnloggedChanges && TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - flushedAtNanos) < maxDeferralMs;
         return limits.isReached(unflushedBytes, unflushedRecords, mayDefer)
                 || writeBehind.dirtyBytes() > MAX_DIRTY_BYTES;
     }

@@ -26,6 +26,7 @@ final class WriteBehind implements AutoCloseable {
 
     private final TaskId task;
     private final CommittedStorage disk;
+    private final StateMemory memory;
     private final BlockingCalls background;
     private final List<ResidentEntries> stores = new ArrayList<>();
 
@@ -41,7 +42,8 @@ final class WriteBehind implements AutoCloseable {
      */
     private boolean isTorn;
 
-    WriteBehind(TaskId task, CommittedStorage disk) {
+    WriteBehind(TaskId task, CommittedStorage disk, StateMemory memory) {
+        this.memory = memory;
         this.task = task;
         this.disk = disk;
         this.background = new BlockingCalls("streamwright-write-behind-" + task);
@@ -83,9 +85,18 @@ final class WriteBehind implements AutoCloseable {
             disk.flush();
         };
         unconfirmed = writeAndFlush;
-        FutureTask<Boolean> started = new FutureTask<>(writeAndFlush, true);
+        FutureTask<Boolean> started = new FutureTask<>(() -> runCounted(writeAndFlush), true);
         background.execute(started);
         attempt = started;
+    }
+
+    private void runCounted(Runnable flush) {
+        memory.flushStarted();
+        try {
+            flush.run();
+        } finally {
+            memory.flushEnded();
+        }
     }
 
     /** Writes all commits on the calling thread. Afterwards, reading the disk gives the last commit. */

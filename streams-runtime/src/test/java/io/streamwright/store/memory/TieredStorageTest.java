@@ -67,6 +67,23 @@ final class TieredStorageTest {
     }
 
     @Test
+    void dueFlush_waitsForThoseOfOtherTasks_butOnlyTwiceAsLong() {
+        while (!memory.isBusyFlushing()) {
+            memory.flushStarted();
+        }
+        try (TieredStorage storage = open(disk, AMPLE)) {
+            commit(storage, 0, LIMITS.flushAfterRecords(), 1);
+            nowMs += LIMITS.maxDeferralMs();
+            commit(storage, 0, 1, 2);
+            nowMs += LIMITS.maxDeferralMs();
+            commit(storage, 0, 1, 3);
+
+            awaitFlushOf(3);
+            assertThat(disk.batches).hasSize(1);
+        }
+    }
+
+    @Test
     void dueFlush_isDeferredForALimitedTime() {
         try (TieredStorage storage = open(disk, AMPLE)) {
             commit(storage, 0, LIMITS.flushAfterRecords(), 1);
