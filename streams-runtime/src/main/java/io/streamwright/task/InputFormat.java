@@ -9,8 +9,12 @@ import org.apache.kafka.common.serialization.Deserializer;
  *
  * @param part {@code key} or {@code value}
  * @param isDefault whether the deserializer comes from the configured default serde
+ * @param usesHeaders whether the deserializer must be given the record's headers
  */
-record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault) {
+record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault, boolean usesHeaders) {
+    InputFormat(String part, Deserializer<?> deserializer, boolean isDefault) {
+        this(part, deserializer, isDefault, SerdeHeaders.areUsedBy(deserializer));
+    }
 
     boolean isKey() {
         return part.equals("key");

@@ -11,9 +11,17 @@ import org.apache.kafka.common.serialization.Serializer;
  * @param origin whether it is for keys or for values
  * @param isDefault whether the serializer comes from the configured default serde
  * @param remedy where the user can set another serde, for error messages
+ * @param usesHeaders whether the serializer must be given the record's headers
  */
 record OutputFormat(
-        SerializationExceptionOrigin origin, Serializer<Object> serializer, boolean isDefault, String remedy) {
+        SerializationExceptionOrigin origin,
+        Serializer<Object> serializer,
+        boolean isDefault,
+        String remedy,
+        boolean usesHeaders) {
+    OutputFormat(SerializationExceptionOrigin origin, Serializer<Object> serializer, boolean isDefault, String remedy) {
+        this(origin, serializer, isDefault, remedy, SerdeHeaders.areUsedBy(serializer));
+    }
 
     boolean isKey() {
         return origin == SerializationExceptionOrigin.KEY;

@@ -133,7 +133,7 @@ final class SinkStep extends GraphNode {
             Record<@Nullable Object, @Nullable Object> record) {
         KafkaException refusal = output.lookUp(topic);
         for (int attempt = 1; refusal != null; attempt++) {
-            Send send = new Send(topic, null, key, value, record.headers().toArray(), record);
+            Send send = new Send(topic, null, key, value, record.headerArray(), record);
             if (!send.shouldRetry(refusal, attempt)) {
                 return;
             }
@@ -166,7 +166,7 @@ final class SinkStep extends GraphNode {
         if (progress != null) {
             progress.written(record.timestamp());
         }
-        Header[] headers = record.headers().toArray();
+        Header[] headers = record.headerArray();
         traffic.add(topic, RecordBytes.payload(key, value, headers));
         HeldOutput held = task.heldOutput();
         if (held.isHolding()) {
@@ -202,7 +202,9 @@ final class SinkStep extends GraphNode {
             return null;
         }
         try {
-            return format.serializer().serialize(topic, record.headers(), data);
+            return format.usesHeaders()
+                    ? format.serializer().serialize(topic, record.headers(), data)
+                    : format.serializer().serialize(topic, data);
         } catch (Exception e) { // as above
             faults.unserializable(
                     task.faultContext(this),

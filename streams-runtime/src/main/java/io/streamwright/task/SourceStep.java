@@ -9,6 +9,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.time.FutureTimestamps;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -60,7 +61,10 @@ final class SourceStep extends GraphNode implements InputSource {
     public @Nullable InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime) {
         task.cursor().enterRecord(partition, record);
         task.cursor().moveTo(this);
-        Headers headers = record.headers().length == 0 ? new RecordHeaders() : new RecordHeaders(record.headers());
+        boolean extracts = !takesRecordTimestamp || record.timestamp() < 0;
+        Headers headers = record.headers().length > 0 || extracts || keys.usesHeaders() || values.usesHeaders()
+                ? new RecordHeaders(record.headers())
+                : null;
         InputFormat part = keys;
         Object key;
         Object value;
@@ -74,9 +78,10 @@ final class SourceStep extends GraphNode implements InputSource {
             return null;
         }
         // As in Kafka Streams, an exception from the extractor fails the task without calling a handler.
-        long timestamp = takesRecordTimestamp && record.timestamp() >= 0
-                ? record.timestamp()
-                : extractor.extract(consumerRecord(partition, record, key, value, headers), partitionTime);
+        long timestamp = extracts
+                ? extractor.extract(
+                        consumerRecord(partition, record, key, value, Objects.requireNonNull(headers)), partitionTime)
+                : record.timestamp();
         task.cursor().moveTo(null);
         if (timestamp < 0) {
             return null;
@@ -92,8 +97,13 @@ final class SourceStep extends GraphNode implements InputSource {
     }
 
     private static @Nullable Object deserialize(
-            InputFormat format, String topic, Headers headers, byte @Nullable [] bytes) {
-        return bytes == null ? null : format.deserializer().deserialize(topic, headers, bytes);
+            InputFormat format, String topic, @Nullable Headers headers, byte @Nullable [] bytes) {
+        if (bytes == null) {
+            return null;
+        }
+        return format.usesHeaders()
+                ? format.deserializer().deserialize(topic, headers, bytes)
+                : format.deserializer().deserialize(topic, bytes);
     }
 
     private void unreadable(TopicPartition partition, LogRecord record, InputFormat part, Exception error) {

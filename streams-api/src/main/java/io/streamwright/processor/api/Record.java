@@ -2,6 +2,7 @@ package io.streamwright.processor.api;
 
 import io.streamwright.errors.StreamsException;
 import java.util.Objects;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("JavaLangClash") // named as in Kafka Streams; importing it shadows java.lang.Record
 public class Record<K extends @Nullable Object, V extends @Nullable Object> implements ReadOnlyRecord<K, V> {
+
+    private static final Header[] NO_HEADERS = {};
 
     private final K key;
     private final V value;
@@ -73,6 +76,14 @@ public class Record<K extends @Nullable Object, V extends @Nullable Object> impl
             headers = new RecordHeaders();
         }
         return headers;
+    }
+
+    /** Returns the same as {@code headers().toArray()}, but allocates nothing for a record without headers. */
+    public final Header[] headerArray() {
+        // A subclass may override headers().
+        return headers == null && getClass() == Record.class
+                ? NO_HEADERS
+                : headers().toArray();
     }
 
     /** Returns a copy with the given key. The headers are copied. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.errors.StreamsException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.Test;
@@ -88,5 +89,22 @@ final class RecordTest {
         assertThatThrownBy(() -> processor.process(new Record<>("a", "b", 0)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("super.init(context)");
+    }
+
+    @Test
+    void headerArray_hasTheCurrentHeaders_alsoOfASubclass() {
+        Record<String, String> record = new Record<>("k", "v", 0);
+        Record<String, String> subclass = new Record<>("k", "v", 0) {
+            @Override
+            public Headers headers() {
+                return record.headers();
+            }
+        };
+        assertThat(record.headerArray()).isEmpty();
+
+        record.headers().add("a", null);
+
+        assertThat(record.headerArray()).extracting(Header::key).containsExactly("a");
+        assertThat(subclass.headerArray()).isEqualTo(record.headerArray());
     }
 }
