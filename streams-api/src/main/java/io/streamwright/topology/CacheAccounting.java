@@ -12,7 +12,7 @@ public interface CacheAccounting {
 
     /**
      * Lets the processor load its cached updates into the CPU cache before they are needed. The task may call {@code
-     * prefetch} between records, with the hash codes that {@link StoredRow#id} has for the keys of the next records.
+     * prefetch} between records, with the {@link StoredRow#idHash} of the keys of the next records.
      */
     default void prefetchWith(Consumer<int[]> prefetch) {}
 }

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the table's values
  */
 public interface StoredRow<K, V> {
-    /**
-     * Returns an object that identifies the row's key, for use as a hash map key. Two rows of one store have equal ids
-     * if their serialized keys are equal.
-     */
-    Object id();
+    /** Returns the serialized key, including any window, which identifies the row in its store. Must not be modified. */
+    byte[] id();
+
+    /** Returns a well-distributed hash of {@link #id}. */
+    int idHash();
 
     /** Deserializes the key. */
     K key();
@@ -31,6 +31,11 @@ public interface StoredRow<K, V> {
     /** Deserializes the value; null if there is none. */
     default @Nullable V value() {
         return ValueAndTimestamp.getValueOrNull(read());
+    }
+
+    /** Loads the serialized value into the CPU cache, and returns any number that depends on it. */
+    default int touch() {
+        return 0;
     }
 
     /**

@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table for the keys that one transaction writes, which lists its entries in the order of their last writes.
+ * A hash table for the serialized keys that one transaction writes, which lists its entries in the order of their last writes.
  * Entries are never removed.
  *
  * <p>The hash index and the order are kept in arrays of numbers. A linked hash map would cost a cache miss for each
@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  *
- * @param <K> the keys
  * @param <E> the entries
  */
-public final class WriteOrderTable<K, E extends WriteOrderTable.Entry<K>> {
+public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
     private static final int MIN_ENTRIES = 8;
+    private static final int ENTRIES_PER_PREFETCH = 128;
 
     /**
      * Open addressing with linear probing, at most half full. A slot has a hash in its upper 32 bits and the entry's id
@@ -27,7 +27,7 @@ public final class WriteOrderTable<K, E extends WriteOrderTable.Entry<K>> {
     private long[] slots;
 
     /** The entries by id. */
-    private Entry<?>[] entries;
+    private Entry[] entries;
 
     /** The id of each write, oldest first. A write is superseded unless {@link #lastWrites} points to it. */
     private int[] history;
@@ -46,7 +46,7 @@ public final class WriteOrderTable<K, E extends WriteOrderTable.Entry<K>> {
     public WriteOrderTable(int expectedSize) {
         int capacity = Math.max(MIN_ENTRIES, 2 * Integer.highestOneBit(expectedSize));
         slots = new long[2 * capacity];
-        entries = new Entry<?>[capacity];
+        entries = new Entry[capacity];
         lastWrites = new int[capacity];
         history = new int[capacity];
     }
@@ -56,12 +56,12 @@ public final class WriteOrderTable<K, E extends WriteOrderTable.Entry<K>> {
     }
 
     /** Returns the entry of a key; null if there is none. The low bits of {@code hash} must be well distributed. */
-    public @Nullable E find(K key, int hash) {
+    public @Nullable E find(byte[] key, int hash) {
         int mask = slots.length - 1;
         for (int slot = hash & mask; slots[slot] != 0; slot = (slot + 1) & mask) {
             if (hashIn(slots[slot]) == hash) {
                 E entry = get(idIn(slots[slot]));
-                if (entry.hasKey(key)) {
+                if (Arrays.equals(entry.key(), key)) {
                     return entry;
                 }
             }
@@ -86,18 +86,35 @@ public final class WriteOrderTable<K, E extends WriteOrderTable.Entry<K>> {
     /**
      * Pulls the slots and entries for some hundred hashes into the CPU cache. In these short loops the cache misses
      * overlap; in separate look-ups each would be waited for.
+     *
+     * @return for each hash, whether the table has a key with that hash
      */
-    public void touch(int[] hashes) {
+    public boolean[] touch(int[] hashes) {
         int mask = slots.length - 1;
         int sum = 0;
         for (int hash : hashes) {
             sum += (int) slots[hash & mask];
         }
-        for (int hash : hashes) {
-            long slot = slots[hash & mask];
-            sum += slot != 0 && hashIn(slot) == hash ? entries[idIn(slot)].touch() : 0;
+        int[] ids = new int[hashes.length];
+        boolean[] present = new boolean[hashes.length];
+        int count = 0;
+        for (int index = 0; index < hashes.length; index++) {
+            int slot = hashes[index] & mask;
+            while (slots[slot] != 0 && hashIn(slots[slot]) != hashes[index]) {
+                slot = (slot + 1) & mask;
+            }
+            present[index] = slots[slot] != 0;
+            ids[count] = idIn(slots[slot]);
+            count += present[index] ? 1 : 0;
+        }
+        for (int index = 0; index < count; index++) {
+            sum += entries[ids[index]].id + lastWrites[ids[index]];
+        }
+        for (int index = 0; index < count; index++) {
+            sum += entries[ids[index]].touch();
         }
         touched = sum;
+        return present;
     }
 
     /** Adds an entry as the latest write. The table must have no entry with its key. */
@@ -105,7 +122,7 @@ public final class WriteOrderTable<K, E extends WriteOrderTable.Entry<K>> {
         if (size == entries.length) {
             grow();
         }
-        Entry<K> added = entry;
+        Entry added = entry;
         added.id = size++;
         entries[added.id] = added;
         occupy(((long) hash << Integer.SIZE) | (added.id + 1));
@@ -163,11 +180,27 @@ public final class WriteOrderTable<K, E extends WriteOrderTable.Entry<K>> {
         return size == 0 ? null : get(history[historyLength - 1]);
     }
 
-    /** Visits the entries in the order of their last writes. The action must not write to the table. */
+    /**
+     * Visits the entries in the order that their last writes have at the time of this call. The action may write to the
+     * table; it is not called for entries that it adds.
+     */
     public void forEach(Consumer<? super E> action) {
+        int[] ids = new int[size];
+        int count = 0;
         for (int position = 0; position < historyLength; position++) {
             if (lastWrites[history[position]] == position) {
-                action.accept(get(history[position]));
+                ids[count++] = history[position];
+            }
+        }
+        for (int start = 0; start < count; start += ENTRIES_PER_PREFETCH) {
+            int end = Math.min(count, start + ENTRIES_PER_PREFETCH);
+            int sum = 0;
+            for (int index = start; index < end; index++) {
+                sum += entries[ids[index]].touchForVisit();
+            }
+            touched = sum;
+            for (int index = start; index < end; index++) {
+                action.accept(get(ids[index]));
             }
         }
     }
@@ -181,26 +214,38 @@ public final class WriteOrderTable<K, E extends WriteOrderTable.Entry<K>> {
         return false;
     }
 
-    /**
-     * The base class of entries. An entry belongs to one table at a time.
-     *
-     * @param <K> the keys
-     */
-    public abstract static class Entry<K> {
+    /** The base class of entries. An entry belongs to one table at a time. */
+    public abstract static class Entry {
+        private final byte[] key;
         private int id;
 
-        protected Entry() {}
+        /** Creates an entry for a serialized key, which is not copied and must not change. */
+        protected Entry(byte[] key) {
+            this.key = key;
+        }
+
+        public final byte[] key() {
+            return key;
+        }
 
         /** Returns how many entries the table had when this one was added. */
         public final int id() {
             return id;
         }
 
-        protected abstract boolean hasKey(K key);
-
         /** Reads the memory that a look-up of this entry will need, and returns any number that depends on it. */
         protected int touch() {
-            return id;
+            return 0;
+        }
+
+        /** Like {@link #touch}, for the memory that the actions of {@link WriteOrderTable#forEach} will need. */
+        protected int touchForVisit() {
+            return touch();
+        }
+
+        /** Reads both ends of an array, since even a short one often lies in two cache lines. */
+        protected static int touchEnds(byte @Nullable [] bytes) {
+            return bytes == null || bytes.length == 0 ? 0 : bytes[bytes.length - 1];
         }
     }
 }

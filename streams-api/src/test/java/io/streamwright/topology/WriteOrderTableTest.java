@@ -2,23 +2,24 @@ package io.streamwright.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class WriteOrderTableTest {
-    private final WriteOrderTable<Integer, Key> table = new WriteOrderTable<>(0);
+    private final WriteOrderTable<Key> table = new WriteOrderTable<>(0);
 
     @Test
     void emptyTable_hasNoEntries() {
-        table.touch(new int[] {0, -1});
-
-        assertThat(table.find(0, 0)).isNull();
+        assertThat(table.touch(new int[] {0, -1})).containsExactly(false, false);
+        assertThat(table.find(bytes(0), 0)).isNull();
         assertThat(table.latest()).isNull();
         assertThat(inOrder()).isEmpty();
     }
@@ -32,8 +33,9 @@ final class WriteOrderTableTest {
         for (int write = 0; write < 2_000; write++) {
             int key = random.nextInt(keys);
             int hash = key % hashes * 0x9E3779B9;
-            table.touch(new int[] {hash});
-            Key found = table.find(key, hash);
+            assertThat(table.touch(new int[] {hash}))
+                    .containsExactly(expected.stream().anyMatch(known -> known % hashes == key % hashes));
+            Key found = table.find(bytes(key), hash);
             assertThat(found != null).isEqualTo(expected.remove(key));
             if (found == null) {
                 table.add(new Key(key), hash);
@@ -45,27 +47,42 @@ final class WriteOrderTableTest {
 
             assertThat(inOrder()).isEqualTo(List.copyOf(expected));
             assertThat(table.size()).isEqualTo(expected.size());
-            assertThat(table.latest()).isSameAs(table.find(key, hash));
-            assertThat(table.anyMatch(entry -> entry.hasKey(3))).isEqualTo(expected.contains(3));
+            assertThat(table.latest()).isSameAs(table.find(bytes(key), hash));
+            assertThat(table.anyMatch(entry -> entry.number == 3)).isEqualTo(expected.contains(3));
         }
+    }
+
+    @Test
+    void writesDuringAVisit_changeNeitherItsOrderNorItsEntries() {
+        List<Integer> keys = IntStream.range(0, 300).boxed().toList();
+        keys.forEach(key -> table.add(new Key(key), key));
+        List<Integer> visited = new ArrayList<>();
+
+        table.forEach(entry -> {
+            visited.add(entry.number);
+            table.written(table.get(299 - entry.number));
+            table.add(new Key(300 + entry.number), 300 + entry.number);
+        });
+
+        assertThat(visited).isEqualTo(keys);
+    }
+
+    private static byte[] bytes(int key) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(key).array();
     }
 
     private List<Integer> inOrder() {
         List<Integer> keys = new ArrayList<>();
-        table.forEach(entry -> keys.add(entry.key));
+        table.forEach(entry -> keys.add(entry.number));
         return keys;
     }
 
-    private static final class Key extends WriteOrderTable.Entry<Integer> {
-        private final int key;
+    private static final class Key extends WriteOrderTable.Entry {
+        private final int number;
 
-        Key(int key) {
-            this.key = key;
-        }
-
-        @Override
-        protected boolean hasKey(Integer other) {
-            return key == other;
+        Key(int number) {
+            super(bytes(number));
+            this.number = number;
         }
     }
 }

@@ -8,7 +8,9 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 
 /**
  * The components of one open store of a task.
@@ -46,15 +48,11 @@ record OpenStore(
         if (definition.writesChangelog()) {
             TopicPartition changelog = definition.changelog().orElseThrow();
             ValueLayout values = layout.valueLayout();
+            Function<Overlay.Write, Header[]> headers = keys.headers(bytes, values);
             changes.forEachWrite(write -> {
                 StoreKeys.Logged record = keys.toChangelog(write, values);
                 if (record != null) {
-                    writer.append(
-                            changelog,
-                            record.timestamp(),
-                            record.key(),
-                            record.value(),
-                            keys.headers(bytes, write, values));
+                    writer.append(changelog, record.timestamp(), record.key(), record.value(), headers.apply(write));
                 }
             });
         }

@@ -7,7 +7,6 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.memory.KeyOrder;
 import io.streamwright.topology.WriteOrderTable;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -25,7 +24,7 @@ public final class Overlay implements StoreUpdate.Changes {
     /** Estimated heap overhead of an entry, excluding key and value. */
     private static final int BYTES_PER_WRITE = 160;
 
-    private final WriteOrderTable<byte[], Write> writes;
+    private final WriteOrderTable<Write> writes;
 
     /** The index of the buffered writes in key order; null until the first range scan, and maintained from then on. */
     private @Nullable KeyOrder order;
@@ -52,9 +51,21 @@ public final class Overlay implements StoreUpdate.Changes {
         return isEmpty() ? null : writes.find(key.get(), KeyBytes.hash(key.get()));
     }
 
-    /** Pulls the writes of the keys with these hashes into the CPU cache. */
-    void touch(int[] hashes) {
-        writes.touch(hashes);
+    /**
+     * Pulls the writes of some keys into the CPU cache, and returns the keys that have none. A hash collision can leave
+     * such a key out.
+     *
+     * @param hashes one for each key
+     */
+    List<byte[]> touch(List<byte[]> keys, int[] hashes) {
+        boolean[] written = writes.touch(hashes);
+        List<byte[]> others = new ArrayList<>(keys.size());
+        for (int index = 0; index < written.length; index++) {
+            if (!written[index]) {
+                others.add(keys.get(index));
+            }
+        }
+        return others;
     }
 
     /**
@@ -125,7 +136,7 @@ public final class Overlay implements StoreUpdate.Changes {
 
     @Override
     public void forEach(StoreUpdate.Receiver receiver) {
-        writes.forEach(write -> receiver.accept(write.key(), write.value));
+        writes.forEach(write -> receiver.accept(Bytes.wrap(write.key()), write.value));
     }
 
     /** Returns the first write of a range in iteration order, or null. Does not scan the whole range. */
@@ -150,7 +161,7 @@ public final class Overlay implements StoreUpdate.Changes {
         if (!isEmpty()) {
             order().scan(range, forward, id -> {
                 Write write = writes.get(id);
-                changes.add(new Change(write.key(), write.value));
+                changes.add(new Change(Bytes.wrap(write.key()), write.value));
                 return changes.size() < maxChanges;
             });
         }
@@ -169,27 +180,21 @@ public final class Overlay implements StoreUpdate.Changes {
     }
 
     private void addTo(KeyOrder index, Write write) {
-        orderedKeys.add(write.key);
-        index.insert(write.key, write.id());
+        orderedKeys.add(write.key());
+        index.insert(write.key(), write.id());
     }
 
     /** A serialized key and its new value, which is null for a deletion. */
     public record Change(Bytes key, byte @Nullable [] value) {}
 
     /** A transaction's last write of one key. Only the enclosing {@code Overlay} modifies it. */
-    public static final class Write extends WriteOrderTable.Entry<byte[]> {
-        private final byte[] key;
+    public static final class Write extends WriteOrderTable.Entry {
         private byte @Nullable [] value;
         private long timestamp;
         private Header[] headersOfDeletion = LogRecord.NO_HEADERS;
 
         private Write(byte[] key) {
-            this.key = key;
-        }
-
-        /** Returns the serialized key. */
-        public Bytes key() {
-            return Bytes.wrap(key);
+            super(key);
         }
 
         /** Returns the serialized value; null if the key was deleted. */
@@ -208,13 +213,8 @@ public final class Overlay implements StoreUpdate.Changes {
         }
 
         @Override
-        protected boolean hasKey(byte[] other) {
-            return Arrays.equals(key, other);
-        }
-
-        @Override
         protected int touch() {
-            return key.length + length(value);
+            return touchEnds(key()) + touchEnds(value);
         }
     }
 }

@@ -7,8 +7,8 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a store's entries for the keys of upcoming input records in one batch, if processors look the store up by
- * record key.
+ * Decides whether to load a store's entries for the keys of upcoming input records in one batch, which pays if
+ * processors look the store up by record key.
  *
  * <p>The keys that user code will read are not known in advance, so this is inferred from the reads during the previous
  * batch of records. A store downstream of a key change or a selective filter is not prefetched.
@@ -37,17 +37,14 @@ final class Prefetcher {
         return reads > 0 && committed.benefitsFromPrefetch();
     }
 
-    /** Prefetches the committed entries of these keys if that seems useful, and returns whether it did. */
-    boolean offer(List<byte[]> recordKeys) {
+    /** Starts the next batch of records, and returns whether prefetching their keys seems useful. Keeps the list. */
+    boolean nextBatch(List<byte[]> recordKeys) {
         Bytes sample = firstRead;
         boolean useful = sample != null
                 && 2 * reads >= previousKeys.size()
                 && isWanted()
                 && previousKeys.stream().anyMatch(key -> Arrays.equals(key, sample.get()));
-        if (useful) {
-            committed.prefetch(recordKeys);
-        }
-        previousKeys = List.copyOf(recordKeys);
+        previousKeys = recordKeys;
         reads = 0;
         return useful;
     }

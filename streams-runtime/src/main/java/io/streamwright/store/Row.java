@@ -4,6 +4,7 @@ import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.LogRecord;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.topology.StoredRow;
 import org.apache.kafka.common.header.Header;
@@ -72,8 +73,18 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
     }
 
     @Override
-    public Object id() {
-        return new RowId(keyBytes.get());
+    public byte[] id() {
+        return keyBytes.get();
+    }
+
+    @Override
+    public int idHash() {
+        return KeyBytes.hash(id());
+    }
+
+    @Override
+    public int touch() {
+        return stored == null || stored.length == 0 ? 0 : stored[stored.length - 1];
     }
 
     @Override
@@ -99,8 +110,18 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
      */
     record InWindow<K, V>(Row<K, V> row, Window window, byte[] windowKey) implements StoredRow<Windowed<K>, V> {
         @Override
-        public Object id() {
-            return new RowId(windowKey);
+        public byte[] id() {
+            return windowKey;
+        }
+
+        @Override
+        public int idHash() {
+            return KeyBytes.hash(windowKey);
+        }
+
+        @Override
+        public int touch() {
+            return row.touch();
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +21,9 @@ public interface StoreKeys {
     @Nullable
     Logged toChangelog(Overlay.Write write, ValueLayout values);
 
-    /** Returns the changelog headers for a write of the store's open transaction. */
-    default Header[] headers(TransactionalStore store, Overlay.Write write, ValueLayout values) {
-        return values.headers(write.value(), write.headersOfDeletion());
+    /** Returns the changelog headers for each write of the store's open transaction, which must be complete. */
+    default Function<Overlay.Write, Header[]> headers(TransactionalStore store, ValueLayout values) {
+        return write -> values.headers(write.value(), write.headersOfDeletion());
     }
 
     /**
@@ -62,7 +63,7 @@ public interface StoreKeys {
 
         @Override
         public Logged toChangelog(Overlay.Write write, ValueLayout values) {
-            return Logged.of(write.key().get(), write, values);
+            return Logged.of(write.key(), write, values);
         }
 
         @Override

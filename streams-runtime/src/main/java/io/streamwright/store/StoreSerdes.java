@@ -14,6 +14,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,11 @@ public final class StoreSerdes<K, V> {
     private final ValueLayout layout;
     private final Part<K> keys;
     private final Part<V> values;
+    /**
+     * Whether the values have Kafka's serde for longs, as counts do. They are then converted in place, which saves two
+     * array copies per update.
+     */
+    private final boolean holdsLongs;
 
     private StoreSerdes(String store, String topic, ValueLayout layout, Part<K> keys, Part<V> values) {
         this.layout = layout;
@@ -41,6 +47,7 @@ public final class StoreSerdes<K, V> {
         this.topic = topic;
         this.keys = keys;
         this.values = values;
+        this.holdsLongs = !layout.hasHeaders() && values.serde.getClass().equals(Serdes.LongSerde.class);
     }
 
     /**
@@ -94,6 +101,9 @@ public final class StoreSerdes<K, V> {
      * serializer does, which deletes the key.
      */
     byte @Nullable [] stored(V value, long timestamp, @Nullable Headers headers) {
+        if (holdsLongs && value instanceof Long number) {
+            return layout.encodeLong(number, timestamp);
+        }
         byte[] bytes = values.serialize(store, topic, headers, value);
         return bytes == null
                 ? null
@@ -142,8 +152,14 @@ public final class StoreSerdes<K, V> {
             return null;
         }
         Headers headers = headers(stored, LogRecord.NO_HEADERS);
-        return shape.wrap(
-                values.deserialize(store, topic, headers, layout.value(stored)), layout.timeOf(stored), headers);
+        return shape.wrap(valueIn(stored, headers), layout.timeOf(stored), headers);
+    }
+
+    @SuppressWarnings("unchecked") // V is the type of the serde
+    private @Nullable V valueIn(byte[] stored, @Nullable Headers headers) {
+        return holdsLongs && layout.hasLongValue(stored)
+                ? (V) Long.valueOf(layout.longValue(stored))
+                : values.deserialize(store, topic, headers, layout.value(stored));
     }
 
     private @Nullable Headers headers(byte @Nullable [] stored, Header[] ofDeletion) {

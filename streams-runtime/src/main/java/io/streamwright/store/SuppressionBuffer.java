@@ -18,6 +18,7 @@ import io.streamwright.topology.TimeOrderedBuffer;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
@@ -241,14 +242,15 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
         @Override
         public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
-            byte[] key = BufferFormat.key(write.key());
+            byte[] key = BufferFormat.key(Bytes.wrap(write.key()));
             return key == null ? null : Logged.of(key, write, values);
         }
 
         @Override
-        public Header[] headers(TransactionalStore bytes, Overlay.Write write, ValueLayout values) {
-            return BufferFormat.headers(
-                    write.value(), write == bytes.open().latest(), BufferFormat.time(bytes.get(BufferFormat.CLOCK)));
+        public Function<Overlay.Write, Header[]> headers(TransactionalStore bytes, ValueLayout values) {
+            Overlay.Write latest = bytes.open().latest();
+            long timeMs = BufferFormat.time(bytes.get(BufferFormat.CLOCK));
+            return write -> BufferFormat.headers(write.value(), write == latest, timeMs);
         }
 
         @Override

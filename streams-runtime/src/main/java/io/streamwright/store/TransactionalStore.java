@@ -115,13 +115,13 @@ public class TransactionalStore implements StoreBytes {
      * nothing, unless the store is read by those keys.
      */
     boolean prefetch(List<byte[]> recordKeys, int[] hashes) {
-        if (!prefetcher.offer(recordKeys)) {
+        if (!prefetcher.nextBatch(recordKeys)) {
             return false;
         }
-        open.touch(hashes);
         if (committing != null) {
-            committing.touch(hashes);
+            committing.touch(recordKeys, hashes);
         }
+        committed.prefetch(open.touch(recordKeys, hashes));
         return true;
     }
 

@@ -16,6 +16,7 @@ import io.streamwright.store.window.WindowsSpec;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.utils.Bytes;
@@ -57,18 +58,20 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
 
     @Override
     public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
-        Bytes stored = write.key();
+        Bytes stored = Bytes.wrap(write.key());
         byte[] key = stored.equals(WindowHeader.KEY) ? null : layout.toChangelog(stored);
         return key == null ? null : Logged.of(key, write, values);
     }
 
     @Override
-    public Header[] headers(TransactionalStore store, Overlay.Write write, ValueLayout values) {
-        Header[] ofRow = StoreKeys.super.headers(store, write, values);
+    public Function<Overlay.Write, Header[]> headers(TransactionalStore store, ValueLayout values) {
+        Function<Overlay.Write, Header[]> ofRow = StoreKeys.super.headers(store, values);
         long fromMs = WindowHeader.retainedFromMs(store.get(WindowHeader.KEY));
-        return fromMs == WindowHeader.NOT_RETAINED
-                ? ofRow
-                : ObjectArrays.concat(ofRow, new RecordHeader(RETAINED_FROM, Longs.toByteArray(fromMs)));
+        if (fromMs == WindowHeader.NOT_RETAINED) {
+            return ofRow;
+        }
+        Header retainedFrom = new RecordHeader(RETAINED_FROM, Longs.toByteArray(fromMs));
+        return write -> ObjectArrays.concat(ofRow.apply(write), retainedFrom);
     }
 
     @Override

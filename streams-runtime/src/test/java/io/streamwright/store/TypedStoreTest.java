@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.KeyValue;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.log.LogRecord;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
@@ -13,6 +14,7 @@ import io.streamwright.state.Stores;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.store.changelog.RestoreProgress;
+import io.streamwright.store.committed.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store as processors see it: nulls, iterators and serde failures. */
 final class TypedStoreTest {
@@ -210,6 +213,18 @@ final class TypedStoreTest {
                             "java.lang.Long",
                             "StringSerializer",
                             "serde that the store was given");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {Long.MIN_VALUE, -1, 0, 0x0102030405060708L})
+    void longValue_isStoredAsItsSerdeWritesIt(long value) {
+        byte[] serialized = Serdes.Long().serializer().serialize("", value);
+        for (ValueLayout layout : List.of(ValueLayout.PLAIN, ValueLayout.TIMESTAMPED)) {
+            byte[] stored = layout.encode(serialized, 7, LogRecord.NO_HEADERS);
+
+            assertThat(layout.encodeLong(value, 7)).isEqualTo(stored);
+            assertThat(layout.longValue(stored)).isEqualTo(value);
         }
     }
 

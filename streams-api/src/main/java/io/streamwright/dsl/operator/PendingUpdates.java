@@ -36,7 +36,7 @@ final class PendingUpdates<K, V> {
     private final CacheAccounting accounting;
 
     /** During {@link #emit}, also holds the updates already forwarded. */
-    private WriteOrderTable<Object, Pending<K, V>> byKey = new WriteOrderTable<>(0);
+    private WriteOrderTable<Pending<K, V>> byKey = new WriteOrderTable<>(0);
 
     private int unforwarded;
 
@@ -54,8 +54,8 @@ final class PendingUpdates<K, V> {
      * @param update must include the replaced row ({@code before})
      */
     void add(Record<K, ?> cause, RowUpdate<K, V> update) {
-        Object id = update.after().id();
-        int hash = id.hashCode();
+        byte[] id = update.after().id();
+        int hash = update.after().idHash();
         Pending<K, V> pending = byKey.find(id, hash);
         if (pending == null) {
             pending = new Pending<>(id, Objects.requireNonNull(update.before()));
@@ -73,7 +73,7 @@ final class PendingUpdates<K, V> {
         pending.window = cause.key() instanceof Windowed<?> windowed ? windowed.window() : null;
         // A deletion has no row to take its time from.
         pending.timestamp = update.after().exists() ? update.timestamp() : cause.timestamp();
-        pending.headers = copy(cause.headers());
+        pending.headers = copy(cause.headerArray());
         pending.origin = context.recordMetadata().orElse(null);
     }
 
@@ -82,8 +82,7 @@ final class PendingUpdates<K, V> {
         accounting.countCachedUpdate();
     }
 
-    private static @Nullable Headers copy(Headers headers) {
-        Header[] originals = headers.toArray();
+    private static @Nullable Headers copy(Header[] originals) {
         if (originals.length == 0) {
             return null;
         }
@@ -97,8 +96,7 @@ final class PendingUpdates<K, V> {
 
     /** Returns the last forwarded state of a row, given its current state in the store. */
     StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
-        Object id = current.id();
-        Pending<K, V> pending = byKey.find(id, id.hashCode());
+        Pending<K, V> pending = byKey.find(current.id(), current.idHash());
         return pending == null || pending.forwarded ? current : pending.before;
     }
 
@@ -112,57 +110,49 @@ final class PendingUpdates<K, V> {
         if (unforwarded == 0) {
             return;
         }
-        List<Pending<K, V>> due = new ArrayList<>(byKey.size());
-        byKey.forEach(due::add);
+        List<StreamsException> unreadable = new ArrayList<>();
         try {
-            forward(due);
+            byKey.forEach(pending -> forward(pending, unreadable));
         } finally {
             dropForwarded();
         }
+        if (!unreadable.isEmpty()) {
+            unreadable.stream().skip(1).forEach(unreadable.get(0)::addSuppressed);
+            throw unreadable.get(0);
+        }
     }
 
-    private void forward(List<Pending<K, V>> due) {
-        StreamsException unreadable = null;
-        for (Pending<K, V> pending : due) {
-            // Marked first: a join that receives the update must look up the new row.
-            pending.forwarded = true;
-            unforwarded--;
-            if (!pending.after.exists() && !pending.before.exists()) {
-                continue;
-            }
-            Record<K, Change<V>> update;
-            try {
-                Change<V> change = new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null);
-                update = new Record<>(pending.key(), change, pending.timestamp, pending.headers);
-            } catch (StreamsException e) {
-                if (unreadable == null) {
-                    unreadable = e;
-                } else {
-                    unreadable.addSuppressed(e);
-                }
-                continue;
-            }
-            Origins.forward(context, update, Optional.ofNullable(pending.origin));
+    private void forward(Pending<K, V> pending, List<StreamsException> unreadable) {
+        // Marked first: a join that receives the update must look up the new row.
+        pending.forwarded = true;
+        unforwarded--;
+        if (!pending.after.exists() && !pending.before.exists()) {
+            return;
         }
-        if (unreadable != null) {
-            throw unreadable;
+        Record<K, Change<V>> update;
+        try {
+            Change<V> change = new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null);
+            update = new Record<>(pending.readKey(), change, pending.timestamp, pending.headers);
+        } catch (StreamsException e) {
+            unreadable.add(e);
+            return;
         }
+        Origins.forward(context, update, Optional.ofNullable(pending.origin));
     }
 
     private void dropForwarded() {
-        WriteOrderTable<Object, Pending<K, V>> rest = new WriteOrderTable<>(byKey.size());
+        WriteOrderTable<Pending<K, V>> rest = new WriteOrderTable<>(byKey.size());
         if (unforwarded > 0) {
             byKey.forEach(pending -> {
                 if (!pending.forwarded) {
-                    rest.add(pending, pending.rowId.hashCode());
+                    rest.add(pending, pending.after.idHash());
                 }
             });
         }
         byKey = rest;
     }
 
-    private static final class Pending<K, V> extends WriteOrderTable.Entry<Object> {
-        private final Object rowId;
+    private static final class Pending<K, V> extends WriteOrderTable.Entry {
         private StoredRow<K, V> before;
         private StoredRow<K, V> after;
         /** The key's window, if it has one: a serialized key does not hold the window's end. */
@@ -173,24 +163,19 @@ final class PendingUpdates<K, V> {
         private @Nullable Headers headers;
         private @Nullable RecordMetadata origin;
 
-        Pending(Object rowId, StoredRow<K, V> before) {
-            this.rowId = rowId;
+        Pending(byte[] id, StoredRow<K, V> before) {
+            super(id);
             this.before = before;
             this.after = before;
         }
 
         @Override
-        protected boolean hasKey(Object id) {
-            return rowId.equals(id);
-        }
-
-        @Override
-        protected int touch() {
-            return rowId.hashCode();
+        protected int touchForVisit() {
+            return touchEnds(after.id()) + after.touch();
         }
 
         @SuppressWarnings("unchecked") // only a Windowed key has a window
-        K key() {
+        K readKey() {
             K key = (after.exists() ? after : before).key();
             return window == null ? key : (K) new Windowed<>(((Windowed<?>) key).key(), window);
         }

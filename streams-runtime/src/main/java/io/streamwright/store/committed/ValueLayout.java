@@ -2,7 +2,9 @@ package io.streamwright.store.committed;
 
 import io.streamwright.state.SessionStoreSpec;
 import io.streamwright.state.StoreSpec;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ public enum ValueLayout {
     HEADERS(true, false);
 
     private static final Header[] NO_HEADERS = {};
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final boolean hasHeaders;
     private final int timestampBytes;
@@ -51,7 +54,7 @@ public enum ValueLayout {
     public byte[] encode(byte[] value, long timestamp, Header[] headers) {
         byte[] stored = new byte[timestampBytes + value.length];
         if (hasTimestamp()) {
-            ByteBuffer.wrap(stored).putLong(0, timestamp);
+            LONGS.set(stored, 0, timestamp);
         }
         System.arraycopy(value, 0, stored, stored.length - value.length, value.length);
         return hasHeaders ? HeaderBytes.before(headers, stored) : stored;
@@ -64,9 +67,29 @@ public enum ValueLayout {
         return Arrays.copyOfRange(stored, headersEnd(stored) + timestampBytes, stored.length);
     }
 
+    /** Returns the stored form of a value that serializes to eight big-endian bytes. The layout must keep no headers. */
+    public byte[] encodeLong(long value, long timestamp) {
+        byte[] stored = new byte[timestampBytes + Long.BYTES];
+        if (hasTimestamp()) {
+            LONGS.set(stored, 0, timestamp);
+        }
+        LONGS.set(stored, timestampBytes, value);
+        return stored;
+    }
+
+    /** Returns whether the serialized value in {@code stored} has eight bytes. */
+    public boolean hasLongValue(byte[] stored) {
+        return stored.length - headersEnd(stored) - timestampBytes == Long.BYTES;
+    }
+
+    /** Returns a serialized value of eight bytes as a big-endian number. */
+    public long longValue(byte[] stored) {
+        return (long) LONGS.get(stored, stored.length - Long.BYTES);
+    }
+
     /** Returns the stored timestamp, or a fallback for a deletion (null) and for a layout without timestamps. */
     public long timestamp(byte @Nullable [] stored, long fallback) {
-        return stored != null && hasTimestamp() ? ByteBuffer.wrap(stored).getLong(headersEnd(stored)) : fallback;
+        return stored != null && hasTimestamp() ? (long) LONGS.get(stored, headersEnd(stored)) : fallback;
     }
 
     /** Returns the stored timestamp; -1 for a layout without timestamps. */

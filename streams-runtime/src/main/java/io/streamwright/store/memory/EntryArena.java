@@ -166,6 +166,11 @@ final class EntryArena implements KeyOrder.Keys {
         return chunk(address)[keyStart(address) + index] & 0xFF;
     }
 
+    /** Returns the last byte of the entry, which often lies in another cache line than the first. */
+    byte lastByte(int address) {
+        return chunk(address)[offset(address) + sizeBytes(address) - 1];
+    }
+
     byte state(int address) {
         return chunk(address)[offset(address)];
     }

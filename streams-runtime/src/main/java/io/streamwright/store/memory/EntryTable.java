@@ -85,6 +85,9 @@ final class EntryTable {
         for (int address : found) {
             sum += address == EntryArena.NONE ? 0 : arena.keyLength(address);
         }
+        for (int address : found) {
+            sum += address == EntryArena.NONE ? 0 : arena.lastByte(address);
+        }
         touched = sum;
     }
 

@@ -44,9 +44,7 @@ public final class RecordKeys implements StoreKeys {
 
     @Override
     public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
-        return write.key().equals(RecordClock.KEY)
-                ? null
-                : Logged.of(write.key().get(), write, values);
+        return Bytes.wrap(write.key()).equals(RecordClock.KEY) ? null : Logged.of(write.key(), write, values);
     }
 
     @Override

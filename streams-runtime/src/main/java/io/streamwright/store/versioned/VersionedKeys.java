@@ -13,7 +13,9 @@ import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,13 +51,12 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
     @Override
     public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
         byte[] stored = write.value();
-        if (stored == null || !VersionedLayout.isVersion(write.key())) {
+        Bytes key = Bytes.wrap(write.key());
+        if (stored == null || !VersionedLayout.isVersion(key)) {
             return null;
         }
         return new Logged(
-                VersionedLayout.keyOf(write.key()),
-                VersionedLayout.fromStored(stored),
-                VersionedLayout.timestampOf(write.key()));
+                VersionedLayout.keyOf(key), VersionedLayout.fromStored(stored), VersionedLayout.timestampOf(key));
     }
 
     /**
@@ -81,7 +82,7 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
     }
 
     @Override
-    public Header[] headers(TransactionalStore store, Overlay.Write write, ValueLayout values) {
-        return write.headersOfDeletion();
+    public Function<Overlay.Write, Header[]> headers(TransactionalStore store, ValueLayout values) {
+        return Overlay.Write::headersOfDeletion;
     }
 }

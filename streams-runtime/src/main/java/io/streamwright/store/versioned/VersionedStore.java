@@ -7,9 +7,9 @@ import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
 import io.streamwright.state.VersionedRecordIterator;
 import io.streamwright.state.VersionedStoreSpec;
-import io.streamwright.store.RowId;
 import io.streamwright.store.StoreSerdes;
 import io.streamwright.store.TypedStore;
+import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.query.VersionHistory;
 import io.streamwright.topology.StoredRow;
@@ -198,8 +198,13 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
             @Nullable Version version,
             long validToMs) implements StoredRow<K, V> {
         @Override
-        public Object id() {
-            return new RowId(keyBytes);
+        public byte[] id() {
+            return keyBytes;
+        }
+
+        @Override
+        public int idHash() {
+            return KeyBytes.hash(keyBytes);
         }
 
         @Override

@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,7 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
      * The updates received from both join sides and not yet joined. Indexed by serialized key, because keys need not
      * implement {@code equals}.
      */
-    private final Map<Object, Sides> collected = new LinkedHashMap<>();
+    private final Map<Bytes, Sides> collected = new LinkedHashMap<>();
 
     private JoinSharedTable(JoinTables.Rule rule, String keyStore, TableRole role) {
         this.rule = rule;
@@ -72,10 +73,10 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
         if (!(record.value() instanceof SideUpdate update)) {
             emitNextCollected(record);
         } else if (awaitSharedTable(record)) {
-            Object id = TableStores.serialized(TableStores.upstream(context(), keyStore))
+            byte[] id = TableStores.serialized(TableStores.upstream(context(), keyStore))
                     .row(record.key())
                     .id();
-            collected.computeIfAbsent(id, any -> new Sides()).add(update);
+            collected.computeIfAbsent(Bytes.wrap(id), any -> new Sides()).add(update);
         } else {
             emit(update.side.join(update.record));
         }
