@@ -8,6 +8,7 @@ import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.topology.DefaultSerdesAware;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Header;
@@ -22,12 +23,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serializes and deserializes the keys and values of one store. Null never reaches a serde.
  *
- * <p>Arrays are copied in both directions: a serde may pass its argument through, and user code may change it later.
+ * <p>Arrays are copied in both directions: a serde may pass its argument through, and user code may change it later. Keys
+ * are not copied if they have one of Kafka's serdes that never does so.
  *
  * @param <K> the keys
  * @param <V> the values, without timestamps and headers
  */
 public final class StoreSerdes<K, V> {
+    private static final Set<Class<?>> UNSHARING_SERDES =
+            Set.of(Serdes.StringSerde.class, Serdes.LongSerde.class, Serdes.IntegerSerde.class, Serdes.UUIDSerde.class);
+
     private final String store;
     /** The topic passed to serdes: the changelog, from which a schema registry derives its subject. */
     private final String topic;
@@ -41,12 +46,15 @@ public final class StoreSerdes<K, V> {
      */
     private final boolean holdsLongs;
 
+    private final boolean copiesKeys;
+
     private StoreSerdes(String store, String topic, ValueLayout layout, Part<K> keys, Part<V> values) {
         this.layout = layout;
         this.store = store;
         this.topic = topic;
         this.keys = keys;
         this.values = values;
+        this.copiesKeys = !UNSHARING_SERDES.contains(keys.serde.getClass());
         this.holdsLongs = !layout.hasHeaders() && values.serde.getClass().equals(Serdes.LongSerde.class);
     }
 
@@ -82,7 +90,11 @@ public final class StoreSerdes<K, V> {
             throw new NullPointerException("store " + store + ": the key serializer "
                     + keys.serde.serializer().getClass().getName() + " returned null for a key that is not null");
         }
-        return Bytes.wrap(bytes.clone());
+        return Bytes.wrap(unshared(bytes));
+    }
+
+    private byte[] unshared(byte[] key) {
+        return copiesKeys ? key.clone() : key;
     }
 
     /** Serializes a key prefix. */
@@ -126,8 +138,7 @@ public final class StoreSerdes<K, V> {
      * @param ofDeletion the headers to use if {@code stored} is null
      */
     K readKey(Bytes key, byte @Nullable [] stored, Header[] ofDeletion) {
-        K read = keys.deserialize(
-                store, topic, headers(stored, ofDeletion), key.get().clone());
+        K read = keys.deserialize(store, topic, headers(stored, ofDeletion), unshared(key.get()));
         if (read == null) {
             throw new StreamsException("store " + store + ": the key deserializer "
                     + keys.serde.deserializer().getClass().getName() + " returned null for "

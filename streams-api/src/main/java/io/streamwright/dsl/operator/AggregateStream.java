@@ -82,7 +82,9 @@ public final class AggregateStream<K, V, A> extends ContextualProcessor<@Nullabl
         A before = ValueAndTimestamp.getValueOrNull(row);
         A after = adding.apply(key, value, before);
         long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
-        aggregates.update(record.withKey(key), after, timestamp, stored);
+        @SuppressWarnings("NullAway") // the key was checked above, and withKey() would copy the record
+        Record<K, ?> keyed = record;
+        aggregates.update(keyed, after, timestamp, stored);
     }
 
     @Override
