@@ -13,7 +13,7 @@ import org.apache.kafka.common.serialization.Deserializer;
  */
 record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault, boolean usesHeaders) {
     InputFormat(String part, Deserializer<?> deserializer, boolean isDefault) {
-        this(part, deserializer, isDefault, SerdeHeaders.areUsedBy(deserializer));
+        this(part, deserializer, isDefault, SerdeHeaders.reachDeserializer(deserializer));
     }
 
     boolean isKey() {

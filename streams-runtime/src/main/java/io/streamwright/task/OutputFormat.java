@@ -20,7 +20,7 @@ record OutputFormat(
         String remedy,
         boolean usesHeaders) {
     OutputFormat(SerializationExceptionOrigin origin, Serializer<Object> serializer, boolean isDefault, String remedy) {
-        this(origin, serializer, isDefault, remedy, SerdeHeaders.areUsedBy(serializer));
+        this(origin, serializer, isDefault, remedy, SerdeHeaders.reachSerializer(serializer));
     }
 
     boolean isKey() {

@@ -11,11 +11,11 @@ import org.apache.kafka.common.serialization.Serializer;
 final class SerdeHeaders {
     private SerdeHeaders() {}
 
-    static boolean areUsedBy(Serializer<?> serializer) {
+    static boolean reachSerializer(Serializer<?> serializer) {
         return overrides(serializer, Serializer.class, "serialize", Object.class);
     }
 
-    static boolean areUsedBy(Deserializer<?> deserializer) {
+    static boolean reachDeserializer(Deserializer<?> deserializer) {
         return overrides(deserializer, Deserializer.class, "deserialize", byte[].class);
     }
 

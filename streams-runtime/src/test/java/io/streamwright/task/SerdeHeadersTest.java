@@ -14,18 +14,18 @@ final class SerdeHeadersTest {
     void serdeWithTheDefaultMethod_needsNoHeaders() {
         Serializer<byte[]> lambda = (topic, data) -> data;
 
-        assertThat(SerdeHeaders.areUsedBy(lambda)).isFalse();
-        assertThat(SerdeHeaders.areUsedBy(new StringSerializer())).isFalse();
-        assertThat(SerdeHeaders.areUsedBy(new LongDeserializer())).isFalse();
+        assertThat(SerdeHeaders.reachSerializer(lambda)).isFalse();
+        assertThat(SerdeHeaders.reachSerializer(new StringSerializer())).isFalse();
+        assertThat(SerdeHeaders.reachDeserializer(new LongDeserializer())).isFalse();
     }
 
     @Test
     void overrideInAClassSuperclassOrInterface_needsHeaders() {
         Tagging lambda = (topic, data) -> new byte[0];
 
-        assertThat(SerdeHeaders.areUsedBy(lambda)).isTrue();
-        assertThat(SerdeHeaders.areUsedBy(new TagReader())).isTrue();
-        assertThat(SerdeHeaders.areUsedBy(new TagReader() {})).isTrue();
+        assertThat(SerdeHeaders.reachSerializer(lambda)).isTrue();
+        assertThat(SerdeHeaders.reachDeserializer(new TagReader())).isTrue();
+        assertThat(SerdeHeaders.reachDeserializer(new TagReader() {})).isTrue();
     }
 
     private interface Tagging extends Serializer<String> {

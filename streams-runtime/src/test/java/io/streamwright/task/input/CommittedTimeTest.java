@@ -24,7 +24,7 @@ class CommittedTimeTest {
     }
 
     @Test
-    void closingsOfWindows_areReadByKafkaStreams() {
+    void closingsOfWindows_reachDeserializerKafkaStreams() {
         ProcessorMetadata read = TopicPartitionMetadata.decode(
                         new CommittedTime(5, Map.of("counts", 42L, "Zähler", 43L)).encode())
                 .processorMetadata();
@@ -34,7 +34,7 @@ class CommittedTimeTest {
     }
 
     @Test
-    void closingsOfKafkaStreams_areReadByUs() {
+    void closingsOfKafkaStreams_reachDeserializerUs() {
         Map<String, Long> closings = Map.of("counts", 42L, "Zähler", 43L);
         String theirs = new TopicPartitionMetadata(77, new ProcessorMetadata(new HashMap<>(closings))).encode();
 
