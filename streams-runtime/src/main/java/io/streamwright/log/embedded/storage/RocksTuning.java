@@ -47,7 +47,12 @@ final class RocksTuning implements AutoCloseable {
      */
     private static final long MAX_WAL_BYTES = 64L << 20;
 
-    private static final long WAL_BYTES_PER_SYNC = 1L << 20;
+    /** A flush syncs each blob file before it starts the next. A second flush uses the processor meanwhile. */
+    private static final int MAX_FLUSHES = 2;
+
+    /** How much of a file is written before the kernel is asked to start writing it out, which shortens the sync. */
+    private static final long BYTES_PER_SYNC = 1L << 20;
+
     private static final int KEPT_INFO_LOGS = 2;
 
     private final Cache blockCache;
@@ -55,6 +60,7 @@ final class RocksTuning implements AutoCloseable {
     private final ColumnFamilyOptions batches;
     private final ColumnFamilyOptions state;
 
+    @SuppressWarnings("deprecation") // setMaxBackgroundJobs allows two flushes only together with six compactions
     RocksTuning() {
         RocksDbLibrary.load();
         blockCache = new LRUCache(BLOCK_CACHE_BYTES);
@@ -65,7 +71,9 @@ final class RocksTuning implements AutoCloseable {
                 .setMaxManifestFileSize(MANIFEST_BYTES)
                 .setDbWriteBufferSize(ALL_MEMTABLES_BYTES)
                 .setMaxTotalWalSize(MAX_WAL_BYTES)
-                .setWalBytesPerSync(WAL_BYTES_PER_SYNC)
+                .setWalBytesPerSync(BYTES_PER_SYNC)
+                .setBytesPerSync(BYTES_PER_SYNC)
+                .setMaxBackgroundFlushes(MAX_FLUSHES)
                 // Blob files are read in order, and only the kernel reads ahead in them.
                 .setAdviseRandomOnOpen(false)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
