@@ -95,6 +95,10 @@ final class Punctuations {
         return streamTime >= nextStreamTime;
     }
 
+    boolean hasStreamTimeSchedule() {
+        return nextStreamTime != Long.MAX_VALUE;
+    }
+
     /** Returns when the next wall-clock punctuation is due, in milliseconds since the epoch. */
     long nextWallClockMs() {
         return earliest(PunctuationType.WALL_CLOCK_TIME);

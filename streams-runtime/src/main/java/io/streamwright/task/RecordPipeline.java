@@ -220,7 +220,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Returns whether {@link #process} has anything to do. */
     boolean hasWork(long nowMs) {
-        time.poll(nowMs);
+        time.poll(nowMs, context.punctuations().hasStreamTimeSchedule());
         return commitsStart
                 || hasInitWrites
                 || time.hasWork(nowMs)

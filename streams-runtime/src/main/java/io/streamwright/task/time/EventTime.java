@@ -152,18 +152,28 @@ public final class EventTime {
     /**
      * Picks up how far in event time the upstream tasks, including newly added ones, have written this task's input. It
      * does not block, and the new times take effect at a later commit.
+     *
+     * @param punctuates whether the task has a stream-time punctuation
      */
-    public void poll(long nowMs) {
+    public void poll(long nowMs, boolean punctuates) {
         if (monitor.layout() != layout) {
             SavedTimes current = new SavedTimes();
             IntStream.range(0, queues.size()).forEach(input -> inputs.save(input, current));
             followLayout(current);
         }
-        UpstreamSample latest = needsSamples() ? monitor.latest(nowMs) : sample;
+        UpstreamSample latest = needsSamples() ? monitor.latest(nowMs, punctuates || isTimeAwaited()) : sample;
         if (latest.timeMs() > sample.timeMs()) {
             sample = latest;
             inputs.update(sample);
         }
+    }
+
+    /**
+     * Returns whether results, memory or downstream tasks wait for this task's time. Operators that emit every update
+     * need it only to drop late records and to expire state on disk.
+     */
+    private boolean isTimeAwaited() {
+        return clocks.holdsResults() || layout.flow(task).buffersInMemory() || !outputs.isEmpty();
     }
 
     /**

@@ -42,6 +42,7 @@ public final class OperatorClocks {
     private SavedTimes committed = new SavedTimes();
     private boolean paused;
     private boolean inPass;
+    private boolean holdsResults;
 
     /**
      * Whether the current or next commit only emits results that operators postponed because too many were due at once.
@@ -84,6 +85,11 @@ public final class OperatorClocks {
      */
     public boolean isPaused() {
         return paused;
+    }
+
+    /** Returns whether an operator has announced that it holds results back until event time advances. */
+    boolean holdsResults() {
+        return holdsResults;
     }
 
     /** Returns the operator whose announced result is due first, with the name that {@code labels} gives its node. */
@@ -308,6 +314,7 @@ public final class OperatorClocks {
         @Override
         public void holdsResultsUntil(LongUnaryOperator due) {
             dueMs = due;
+            holdsResults = true;
         }
 
         @Override

@@ -74,7 +74,8 @@ public final class UpstreamMonitor {
 
     private volatile WatermarkLayout layout;
     private volatile UpstreamSample latest = UpstreamSample.NONE;
-    private volatile long nextSampleMs = Long.MIN_VALUE;
+    private volatile long sampledAtMs = Long.MIN_VALUE;
+    private volatile long urgentIntervalMs = SAMPLE_INTERVAL_MS;
     private volatile @Nullable Throwable failure;
     private volatile boolean wanted;
     private long changedAtMs;
@@ -118,11 +119,14 @@ public final class UpstreamMonitor {
     /**
      * Returns the last known progress of upstream tasks without waiting, and starts reading it again if that is due.
      *
+     * @param isUrgent whether a later watermark would delay results or fill memory; otherwise the progress is read less
+     *     often, which spares the brokers
      * @throws StreamsException if reading failed with an error that is not retriable
      */
-    UpstreamSample latest(long nowMs) {
+    UpstreamSample latest(long nowMs, boolean isUrgent) {
         wanted = true;
-        if (background != null && nowMs >= nextSampleMs && sampling.compareAndSet(false, true)) {
+        long dueMs = sampledAtMs + (isUrgent ? urgentIntervalMs : QUIET_SAMPLE_INTERVAL_MS);
+        if (background != null && nowMs >= dueMs && sampling.compareAndSet(false, true)) {
             background.execute(this::sampleInBackground);
         }
         Throwable cause = failure;
@@ -145,7 +149,8 @@ public final class UpstreamMonitor {
                         e.toString());
             }
             failure = e;
-            nextSampleMs = nowMs() + QUIET_SAMPLE_INTERVAL_MS;
+            urgentIntervalMs = QUIET_SAMPLE_INTERVAL_MS;
+            sampledAtMs = nowMs();
         } finally {
             sampling.set(false);
         }
@@ -180,7 +185,8 @@ public final class UpstreamMonitor {
         changedAtMs = changed ? timeMs : changedAtMs;
         boolean quiet = timeMs - changedAtMs - QUIET_SAMPLE_INTERVAL_MS > settings.idleMs();
         boolean catchingUp = backlog(any -> true, positions, endOffsets) > CATCH_UP_RECORDS && !mayThrottle(current);
-        nextSampleMs = nowMs() + (quiet || catchingUp ? QUIET_SAMPLE_INTERVAL_MS : SAMPLE_INTERVAL_MS);
+        urgentIntervalMs = quiet || catchingUp ? QUIET_SAMPLE_INTERVAL_MS : SAMPLE_INTERVAL_MS;
+        sampledAtMs = nowMs();
         latest = new UpstreamSample(
                 timeMs, wallClockMs, latest.version() + (changed ? 1 : 0), endOffsets, writers, throttled);
         return latest.version();

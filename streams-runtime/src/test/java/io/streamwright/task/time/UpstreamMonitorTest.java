@@ -137,11 +137,11 @@ class UpstreamMonitorTest implements Clock {
     @Test
     void backlogBeforeASuppression_throttlesAllWritersUntilItIsRead() {
         endOffsets.put(SHUFFLED, 600_000L);
-        assertThat(monitor.latest(nowMs).throttled()).hasSize(2);
+        assertThat(monitor.latest(nowMs, true).throttled()).hasSize(2);
 
         committed.put(SHUFFLED, new OffsetAndMetadata(200_000));
 
-        assertThat(monitor.latest(nowMs + IDLE_MS).throttled()).isEmpty();
+        assertThat(monitor.latest(nowMs + IDLE_MS, true).throttled()).isEmpty();
     }
 
     @ParameterizedTest
@@ -159,6 +159,21 @@ class UpstreamMonitorTest implements Clock {
         assertThat(watermarkAfter(400)).isEqualTo(600);
         commit(1, 2, 700);
         assertThat(watermarkAfter(100)).as("caught up").isEqualTo(700);
+    }
+
+    @Test
+    void progressThatNoResultWaitsFor_isSampledTwiceASecond() {
+        UpstreamSample first = monitor.latest(nowMs, false);
+        nowMs += 499;
+        assertThat(monitor.latest(nowMs, false)).isSameAs(first);
+        nowMs += 1;
+        UpstreamSample second = monitor.latest(nowMs, false);
+        assertThat(second).isNotSameAs(first);
+
+        nowMs += 100;
+
+        assertThat(monitor.latest(nowMs, false)).isSameAs(second);
+        assertThat(monitor.latest(nowMs, true)).as("for another task").isNotSameAs(second);
     }
 
     @Test
@@ -191,12 +206,12 @@ class UpstreamMonitorTest implements Clock {
         watermarkAfter(0);
         commit(0, 150_000, 900);
         watermarkAfter(IDLE_MS);
-        assertThat(monitor.latest(nowMs).throttled()).containsExactly(new TaskId(0, 0));
+        assertThat(monitor.latest(nowMs, true).throttled()).containsExactly(new TaskId(0, 0));
 
         commit(1, 1, 900);
         watermarkAfter(IDLE_MS);
 
-        assertThat(monitor.latest(nowMs).throttled()).isEmpty();
+        assertThat(monitor.latest(nowMs, true).throttled()).isEmpty();
     }
 
     @Test
@@ -213,7 +228,7 @@ class UpstreamMonitorTest implements Clock {
 
     private long watermarkAfter(long elapsedMs) {
         nowMs += elapsedMs;
-        watermark.update(monitor.latest(nowMs));
+        watermark.update(monitor.latest(nowMs, true));
         watermark.advance();
         return watermark.limitMs(0);
     }
