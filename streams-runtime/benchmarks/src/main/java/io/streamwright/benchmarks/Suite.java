@@ -32,6 +32,11 @@ final class Suite {
     /** Whether a feature is on in consecutive trials. This order cancels a steady drift of the machine and the broker. */
     private static final List<Boolean> ON_AND_OFF = List.of(true, false, false, true);
 
+    /** The p99 of neighbouring trials differs by about a quarter, so resolving a tenth takes some thirty pairs. */
+    private static final int LATENCY_ROUNDS_PER_RUN = 5;
+
+    private static final int LATENCY_WARM_UP_ROUNDS = 2;
+
     private final Testbed testbed;
     private final Console console;
     private final int runs;
@@ -178,8 +183,10 @@ final class Suite {
         Comparison<Latency> latencies = new Comparison<>();
         for (Engine engine : engines) {
             // Latency keeps falling for over a minute, while the compilers of the application and the broker work.
-            List<Trial> trials = alternating(engine, Trial.Mode.LATENCY, paced.apply(engine), 3 + runs);
-            compare(trials, 2, Latency.class, result -> paced.apply(engine).records(), latencies);
+            Input load = paced.apply(engine);
+            int rounds = LATENCY_WARM_UP_ROUNDS + runs * LATENCY_ROUNDS_PER_RUN;
+            List<Trial> trials = alternating(engine, Trial.Mode.LATENCY, load, rounds);
+            compare(trials, LATENCY_WARM_UP_ROUNDS, Latency.class, result -> load.records(), latencies);
         }
         rates.print("watermarks, records/s", "%,.0f", Throughput::recordsPerSecond, console);
         rates.print("watermarks, app CPU s/M", "%.1f", run -> 1e6 * run.cpuSeconds() / run.records(), console);
