@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,19 +69,28 @@ final class TieredStorageTest {
 
     @Test
     void dueFlush_waitsForThoseOfOtherTasks_butOnlyTwiceAsLong() {
-        while (!memory.isBusyFlushing()) {
-            memory.flushStarted();
-        }
+        FakeDisk stalled = new FakeDisk();
+        List<TieredStorage> others = Stream.generate(() -> open(stalled, AMPLE))
+                .limit(Runtime.getRuntime().availableProcessors())
+                .toList();
         try (TieredStorage storage = open(disk, AMPLE)) {
-            commit(storage, 0, LIMITS.flushAfterRecords(), 1);
-            nowMs += LIMITS.maxDeferralMs();
-            commit(storage, 0, 1, 2);
-            nowMs += LIMITS.maxDeferralMs();
-            commit(storage, 0, 1, 3);
+            synchronized (stalled) { // blocks its flushes
+                others.forEach(TieredStorage::flush);
+                await().until(memory::isBusyFlushing);
 
-            awaitFlushOf(3);
-            assertThat(disk.batches).hasSize(1);
+                commit(storage, 0, LIMITS.flushAfterRecords(), 1);
+                nowMs += LIMITS.maxDeferralMs();
+                commit(storage, 0, 1, 2);
+                nowMs += LIMITS.maxDeferralMs();
+                commit(storage, 0, 1, 3);
+
+                awaitFlushOf(3);
+                assertThat(disk.batches).hasSize(1);
+            }
+        } finally {
+            others.forEach(TieredStorage::close);
         }
+        assertThat(memory.isBusyFlushing()).isFalse();
     }
 
     @Test
