@@ -2,6 +2,7 @@ package io.streamwright.log.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Streams;
@@ -19,13 +20,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.clients.admin.AbortTransactionOptions;
+import org.apache.kafka.clients.admin.AbortTransactionResult;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +112,30 @@ final class MissingMarkersTest {
         markers.write(options, aborted(open.producerId(), open.producerEpoch() + 1));
         assertThat(stableOffset(writer)).isEqualTo(2);
         assertThat(committedValues(writer)).isEmpty();
+    }
+
+    @Test
+    void abortThatTheAclsRefuse_failsWithTheCommandForAnAdministrator() {
+        WriterOptions options = createTopic("markers-refused", LONG);
+        TransactionalWriter writer = log.openWriter(options);
+        begin(writer, "open");
+        awaitRecord(writer);
+        TransactionDescription open = describe(writer);
+        try (Admin refusing =
+                new ForwardingAdmin(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, broker.address())) {
+                    @Override
+                    public AbortTransactionResult abortTransaction(
+                            AbortTransactionSpec marker, AbortTransactionOptions any) {
+                        throw new ClusterAuthorizationException("refused");
+                    }
+                }) {
+            assertThatThrownBy(() -> new MissingMarkers(refusing)
+                            .write(options, aborted(open.producerId(), open.producerEpoch() + 1)))
+                    .isInstanceOf(AuthorizationException.class)
+                    .hasMessageContaining(
+                            "kafka-transactions.sh abort --topic markers-refused --partition 0 --start-offset 0");
+        }
+        writer.abort().join();
     }
 
     private WriterOptions createTopic(String name, Duration transactionTimeout) {
