@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the table's values
  */
 public interface StoredRow<K, V> {
-    /** Returns the serialized key, including any window, which identifies the row in its store. Must not be modified. */
+    /**
+     * Returns the serialized key, including any window, which identifies the row in its store. Compare it by content,
+     * and do not modify it.
+     */
     byte[] id();
 
     /** Returns a well-distributed hash of {@link #id}. */
@@ -33,8 +36,8 @@ public interface StoredRow<K, V> {
         return ValueAndTimestamp.getValueOrNull(read());
     }
 
-    /** Loads the serialized value into the CPU cache, and returns any number that depends on it. */
-    default int touch() {
+    /** Does a {@link Prefetch} of the serialized value. */
+    default int prefetchValue() {
         return 0;
     }
 

@@ -38,9 +38,9 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
     private int historyLength;
     private int size;
 
-    /** Receives a sum of the values that {@link #touch} reads, so that the compiler cannot remove those reads. */
+    /** Keeps the compiler from removing the reads of a {@link Prefetch}. */
     @SuppressWarnings("UnusedVariable")
-    private int touched;
+    private int prefetchedSum;
 
     /** Creates a table that holds {@code expectedSize} entries without growing. */
     public WriteOrderTable(int expectedSize) {
@@ -89,7 +89,7 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
      *
      * @return for each hash, whether the table has a key with that hash
      */
-    public boolean[] touch(int[] hashes) {
+    public boolean[] prefetch(int[] hashes) {
         int mask = slots.length - 1;
         int sum = 0;
         for (int hash : hashes) {
@@ -111,9 +111,9 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
             sum += entries[ids[index]].id + lastWrites[ids[index]];
         }
         for (int index = 0; index < count; index++) {
-            sum += entries[ids[index]].touch();
+            sum += entries[ids[index]].prefetchForLookUp();
         }
-        touched = sum;
+        prefetchedSum = sum;
         return present;
     }
 
@@ -196,9 +196,9 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
             int end = Math.min(count, start + ENTRIES_PER_PREFETCH);
             int sum = 0;
             for (int index = start; index < end; index++) {
-                sum += entries[ids[index]].touchForVisit();
+                sum += entries[ids[index]].prefetchForAction();
             }
-            touched = sum;
+            prefetchedSum = sum;
             for (int index = start; index < end; index++) {
                 action.accept(get(ids[index]));
             }
@@ -233,19 +233,14 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
             return id;
         }
 
-        /** Reads the memory that a look-up of this entry will need, and returns any number that depends on it. */
-        protected int touch() {
+        /** Does a {@link Prefetch} of the memory that a look-up of this entry will read. */
+        protected int prefetchForLookUp() {
             return 0;
         }
 
-        /** Like {@link #touch}, for the memory that the actions of {@link WriteOrderTable#forEach} will need. */
-        protected int touchForVisit() {
-            return touch();
-        }
-
-        /** Reads both ends of an array, since even a short one often lies in two cache lines. */
-        protected static int touchEnds(byte @Nullable [] bytes) {
-            return bytes == null || bytes.length == 0 ? 0 : bytes[bytes.length - 1];
+        /** Does a {@link Prefetch} of the memory that the action of {@link WriteOrderTable#forEach} will read. */
+        protected int prefetchForAction() {
+            return prefetchForLookUp();
         }
     }
 }

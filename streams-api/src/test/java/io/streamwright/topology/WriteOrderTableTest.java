@@ -18,7 +18,7 @@ final class WriteOrderTableTest {
 
     @Test
     void emptyTable_hasNoEntries() {
-        assertThat(table.touch(new int[] {0, -1})).containsExactly(false, false);
+        assertThat(table.prefetch(new int[] {0, -1})).containsExactly(false, false);
         assertThat(table.find(bytes(0), 0)).isNull();
         assertThat(table.latest()).isNull();
         assertThat(inOrder()).isEmpty();
@@ -33,7 +33,7 @@ final class WriteOrderTableTest {
         for (int write = 0; write < 2_000; write++) {
             int key = random.nextInt(keys);
             int hash = key % hashes * 0x9E3779B9;
-            assertThat(table.touch(new int[] {hash}))
+            assertThat(table.prefetch(new int[] {hash}))
                     .containsExactly(expected.stream().anyMatch(known -> known % hashes == key % hashes));
             Key found = table.find(bytes(key), hash);
             assertThat(found != null).isEqualTo(expected.remove(key));

@@ -5,6 +5,7 @@ import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.memory.KeyOrder;
+import io.streamwright.topology.Prefetch;
 import io.streamwright.topology.WriteOrderTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +58,8 @@ public final class Overlay implements StoreUpdate.Changes {
      *
      * @param hashes one for each key
      */
-    List<byte[]> touch(List<byte[]> keys, int[] hashes) {
-        boolean[] written = writes.touch(hashes);
+    List<byte[]> prefetch(List<byte[]> keys, int[] hashes) {
+        boolean[] written = writes.prefetch(hashes);
         List<byte[]> others = new ArrayList<>(keys.size());
         for (int index = 0; index < written.length; index++) {
             if (!written[index]) {
@@ -213,8 +214,8 @@ public final class Overlay implements StoreUpdate.Changes {
         }
 
         @Override
-        protected int touch() {
-            return touchEnds(key()) + touchEnds(value);
+        protected int prefetchForLookUp() {
+            return Prefetch.array(key()) + Prefetch.array(value);
         }
     }
 }

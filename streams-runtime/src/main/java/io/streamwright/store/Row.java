@@ -6,6 +6,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.view.StoreBytes;
+import io.streamwright.topology.Prefetch;
 import io.streamwright.topology.StoredRow;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
@@ -83,8 +84,8 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
     }
 
     @Override
-    public int touch() {
-        return stored == null || stored.length == 0 ? 0 : stored[stored.length - 1];
+    public int prefetchValue() {
+        return Prefetch.array(stored);
     }
 
     @Override
@@ -120,8 +121,8 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
         }
 
         @Override
-        public int touch() {
-            return row.touch();
+        public int prefetchValue() {
+            return row.prefetchValue();
         }
 
         @Override

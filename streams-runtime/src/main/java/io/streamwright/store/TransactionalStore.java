@@ -119,9 +119,9 @@ public class TransactionalStore implements StoreBytes {
             return false;
         }
         if (committing != null) {
-            committing.touch(recordKeys, hashes);
+            committing.prefetch(recordKeys, hashes);
         }
-        committed.prefetch(open.touch(recordKeys, hashes));
+        committed.prefetch(open.prefetch(recordKeys, hashes));
         return true;
     }
 

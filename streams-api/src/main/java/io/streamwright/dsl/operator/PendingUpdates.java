@@ -7,6 +7,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.topology.CacheAccounting;
+import io.streamwright.topology.Prefetch;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.WriteOrderTable;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class PendingUpdates<K, V> {
         this.context = context;
         this.accounting = context instanceof CacheAccounting counting ? counting : () -> {};
         this.sendsOldValues = sendsOldValues;
-        accounting.prefetchWith(hashes -> byKey.touch(hashes));
+        accounting.prefetchWith(hashes -> byKey.prefetch(hashes));
     }
 
     /**
@@ -170,8 +171,8 @@ final class PendingUpdates<K, V> {
         }
 
         @Override
-        protected int touchForVisit() {
-            return touchEnds(after.id()) + after.touch();
+        protected int prefetchForAction() {
+            return Prefetch.array(after.id()) + after.prefetchValue();
         }
 
         @SuppressWarnings("unchecked") // only a Windowed key has a window

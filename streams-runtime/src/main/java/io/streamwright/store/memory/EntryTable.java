@@ -42,12 +42,9 @@ final class EntryTable {
 
     private int dirtyCount;
     private long dirtyBytes;
-    /**
-     * Receives a sum of the values that {@link #touch} reads to warm the CPU cache, so that the compiler cannot remove
-     * those reads.
-     */
+    /** Keeps the compiler from removing the reads of {@link #prefetch}. */
     @SuppressWarnings("UnusedVariable")
-    private int touched;
+    private int prefetchedSum;
 
     EntryArena arena() {
         return arena;
@@ -62,7 +59,7 @@ final class EntryTable {
      * Pulls the entries of some hundred keys into the CPU cache. In these short loops the cache misses overlap; in separate
      * look-ups each would be waited for.
      */
-    void touch(List<byte[]> keys) {
+    void prefetch(List<byte[]> keys) {
         int[] found = new int[keys.size()];
         int mask = slots.length - 1;
         int sum = 0;
@@ -88,7 +85,7 @@ final class EntryTable {
         for (int address : found) {
             sum += address == EntryArena.NONE ? 0 : arena.lastByte(address);
         }
-        touched = sum;
+        prefetchedSum = sum;
     }
 
     /** Returns the slot that holds a key, or the free slot for it. */

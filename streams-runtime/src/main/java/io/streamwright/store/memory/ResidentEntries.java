@@ -110,7 +110,7 @@ final class ResidentEntries {
         });
         int next = 0;
         for (List<byte[]> keys : Lists.partition(changes.keys(), TOUCHED_KEYS)) {
-            table.touch(keys);
+            table.prefetch(keys);
             for (byte[] key : keys) {
                 table.putDirty(key, changes.values().get(next++));
             }

@@ -153,7 +153,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         List<byte @Nullable []> values;
         lockForDiskRead();
         try {
-            resident.table().touch(keys);
+            resident.table().prefetch(keys);
             long maxKeys = (long) MAX_BATCH_BYTES
                     * resident.table().values()
                     / Math.max(1, resident.table().liveBytes());

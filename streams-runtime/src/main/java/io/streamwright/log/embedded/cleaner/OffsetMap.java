@@ -31,9 +31,9 @@ final class OffsetMap {
 
     private int count;
 
-    /** Receives a sum of the values that {@link #prefetch} reads, so that the compiler cannot remove those reads. */
+    /** Keeps the compiler from removing the reads of {@link #prefetch}. */
     @SuppressWarnings("UnusedVariable")
-    private int touched;
+    private int prefetchedSum;
 
     /** Enters the offsets of records, which must be in offset order. Ignores those without a key. */
     void putAll(List<LogRecord> records) {
@@ -65,7 +65,7 @@ final class OffsetMap {
         for (int hash : hashes) {
             sum += packed[(int) slots[hash & mask]];
         }
-        touched = sum;
+        prefetchedSum = sum;
         return hashes;
     }
 
