@@ -3,7 +3,7 @@ package io.streamwright.topology;
 /** Why an operator dropped a record. */
 public enum DropReason {
     /** The record's window had closed, or the record was older than the operator's state retention. */
-    LATE("to keep such records, raise the grace period or retention; to collect them, set late.records.topic"),
+    LATE("to keep such records, raise the grace period or retention; late.records.topic, if set, collects them"),
     /** The record had a null key or value where the operator needs one. */
     INCOMPLETE("filter such records out or complete them upstream"),
     /** The record was an outdated table update: a newer update of the same key had already replaced it. */

@@ -15,4 +15,7 @@ public interface ExpiringStore {
      * @param timeMs the earliest window start, or session end, to keep
      */
     void retainFrom(String holder, long timeMs);
+
+    /** Returns whether the store ignores writes to windows with this start, or sessions with this end, as too old. */
+    boolean hasExpired(long timeMs);
 }

@@ -37,7 +37,8 @@ final class TopologyCheck {
     /**
      * Checks a topology against its configuration.
      *
-     * @throws TopologyException if it has no source or serdes are missing; lists every affected node
+     * @throws TopologyException if it has no source, reads its own late records, or lacks serdes; lists every node
+     *     without one
      */
     static void check(Blueprint blueprint, RuntimeSettings settings) {
         if (blueprint.subTopologies().isEmpty() && blueprint.globals().isEmpty()) {
@@ -46,6 +47,7 @@ final class TopologyCheck {
                             + " or Topology.addSource");
         }
         loops(blueprint).forEach(LOG::warn);
+        refuseReadingLateRecords(blueprint, settings.task().time().lateRecordsTopic());
         Serde<?> keySerde = settings.keySerde().get();
         Serde<?> valueSerde = settings.valueSerde().get();
         List<String> missing = new ArrayList<>();
@@ -82,6 +84,22 @@ final class TopologyCheck {
                     + ". Name them where the topology reads, writes, groups or stores (Consumed.with,"
                     + " Produced.with, Grouped.with, Materialized.with, StreamJoined.with), or set"
                     + " default.key.serde and default.value.serde");
+        }
+    }
+
+    private static void refuseReadingLateRecords(Blueprint blueprint, @Nullable String lateTopic) {
+        if (lateTopic == null) {
+            return;
+        }
+        for (SubTopology part : blueprint.subTopologies()) {
+            for (TopologyNode node : part.nodes()) {
+                if (node instanceof SourceNode source && reads(source, TopicRef.external(lateTopic))) {
+                    throw new TopologyException(
+                            StreamsConfig.LATE_RECORDS_TOPIC_CONFIG + "=" + lateTopic
+                                    + " is also read by " + part.label(source.name())
+                                    + ", so a late record could loop forever: name a topic that this application does not read");
+                }
+            }
         }
     }
 

@@ -109,6 +109,11 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     }
 
     @Override
+    public boolean hasExpired(long timeMs) {
+        return timeMs < layout().firstLiveMs(header(binding()));
+    }
+
+    @Override
     public boolean scansBefore(Windowed<K> one, Windowed<K> other) {
         return scanned(one).compareTo(scanned(other)) < 0;
     }

@@ -149,6 +149,31 @@ class EventTimeTest {
     }
 
     @Test
+    void lateRecordOfAStreamJoin_isWrittenToItsTopic() {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .join(
+                        builder.<String, String>stream("other"),
+                        String::concat,
+                        JoinWindows.ofTimeDifferenceWithNoGrace(ofSeconds(10)))
+                .to("out");
+        start(builder, Map.of("in", 1, "other", 1), "late.records.topic", "late");
+
+        pipe("newest", NOW_MS + 60_000);
+        pipe("kept", NOW_MS + 50_000);
+        pipe("expired", NOW_MS);
+
+        assertThat(topic("late").readValuesToList()).containsExactly("expired");
+    }
+
+    @Test
+    void lateRecordsTopicThatIsAnInput_isRefused() {
+        start(1);
+        assertThatThrownBy(() -> start(1, "late.records.topic", "in"))
+                .hasMessageContainingAll("late.records.topic=in", "does not read");
+    }
+
+    @Test
     void manyLateRecords_areAllCountedAndRarelyLogged() throws ClassNotFoundException {
         start(1);
         pipe("a", NOW_MS + 60_000);

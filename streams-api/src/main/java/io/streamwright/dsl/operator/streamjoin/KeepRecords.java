@@ -1,12 +1,17 @@
 package io.streamwright.dsl.operator.streamjoin;
 
+import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.window.StreamTime;
+import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.ExpiringStore;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the records of one side of a stream-stream join to that side's window store, and forwards them to the join
@@ -15,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 public final class KeepRecords<K, V> extends ContextualProcessor<@Nullable K, @Nullable V, @Nullable K, Kept<V>> {
+    private static final Logger logger = LoggerFactory.getLogger(KeepRecords.class);
+
     private final String storeName;
     private @Nullable KeptRecords<K, V> store;
 
@@ -43,6 +50,21 @@ public final class KeepRecords<K, V> extends ContextualProcessor<@Nullable K, @N
         if (key != null) {
             records.keep(key, record);
         }
-        context().forward(record.withValue(new Kept<>(record.value(), StreamTime.in(records.store()))));
+        long streamTimeMs = StreamTime.in(records.store());
+        if (record.timestamp() < streamTimeMs && key != null && record.value() != null) {
+            reportIfExpired(records.store(), record.timestamp(), streamTimeMs);
+        }
+        context().forward(record.withValue(new Kept<>(record.value(), streamTimeMs)));
+    }
+
+    /** A record that the store did not keep still joins the stored records of the other side, but no later ones. */
+    private void reportIfExpired(StateStore kept, long timestamp, long streamTimeMs) {
+        if (kept instanceof ExpiringStore expiring && expiring.hasExpired(timestamp)) {
+            DroppedRecords.late(
+                    logger,
+                    context(),
+                    "its join window is closed: timestamp=" + timestamp + ", and the newest record of its side has "
+                            + streamTimeMs);
+        }
     }
 }
