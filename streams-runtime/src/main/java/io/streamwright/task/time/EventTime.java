@@ -1,6 +1,7 @@
 package io.streamwright.task.time;
 
 import com.google.common.collect.Sets;
+import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
@@ -326,12 +327,15 @@ public final class EventTime {
     /** Returns the current times and what holds them back. */
     public TimeStatus status() {
         long watermarkMs = inputs.watermarkMs(IntStream.range(0, queues.size()).toArray());
+        // The committed offsets of a task that keeps up trail its input by up to two commits.
+        long laggingBeforeMs = LongMath.saturatedSubtract(
+                sample.timeMs() - LAGGING_AFTER_MS,
+                LongMath.saturatedMultiply(2, monitor.settings().commitIntervalMs()));
         return new TimeStatus(
                 taskTime.streamTime(),
                 watermarkMs == Long.MAX_VALUE ? SavedTimes.NONE : watermarkMs,
                 clocks.firstPending(subTopology::label),
-                slowestWriter(
-                        watermarkedTopics(), writer -> writer.caughtUpAtMs() < sample.timeMs() - LAGGING_AFTER_MS),
+                slowestWriter(watermarkedTopics(), writer -> writer.caughtUpAtMs() < laggingBeforeMs),
                 slowestWriter(
                         watermarkedTopics(),
                         writer -> writer.idleAtMs() == UpstreamSample.NEVER

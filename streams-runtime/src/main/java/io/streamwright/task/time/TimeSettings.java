@@ -12,20 +12,23 @@ import org.jspecify.annotations.Nullable;
  *     negative: never
  * @param maxAheadMs how far a timestamp may be ahead of the wall clock; negative: no limit
  * @param lateRecordsTopic the dead-letter topic for late records; null if there is none
+ * @param commitIntervalMs how often a busy upstream task commits its progress
  */
 public record TimeSettings(
         boolean watermarks,
         long idleMs,
         long idleAdvanceMs,
         long maxAheadMs,
-        @Nullable String lateRecordsTopic) {
+        @Nullable String lateRecordsTopic,
+        long commitIntervalMs) {
     public static TimeSettings of(StreamsConfig config) {
         return new TimeSettings(
                 config.getBoolean(StreamsConfig.WATERMARKS_ENABLED_CONFIG),
                 config.getLong(StreamsConfig.WATERMARK_IDLE_MS_CONFIG),
                 config.getLong(StreamsConfig.SOURCE_IDLE_ADVANCE_MS_CONFIG),
                 config.getLong(StreamsConfig.MAX_TIMESTAMP_AHEAD_MS_CONFIG),
-                config.getString(StreamsConfig.LATE_RECORDS_TOPIC_CONFIG));
+                config.getString(StreamsConfig.LATE_RECORDS_TOPIC_CONFIG),
+                config.getLong(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG));
     }
 
     /**
@@ -39,7 +42,8 @@ public record TimeSettings(
                 0,
                 idleAdvanceMs,
                 maxAheadMs,
-                lateRecordsTopic);
+                lateRecordsTopic,
+                commitIntervalMs);
     }
 
     public boolean advancesWhenIdle() {

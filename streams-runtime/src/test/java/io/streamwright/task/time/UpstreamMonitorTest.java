@@ -75,7 +75,7 @@ class UpstreamMonitorTest implements Clock {
                 topology,
                 () -> tasks,
                 "app",
-                new TimeSettings(true, IDLE_MS, -1, -1, null),
+                new TimeSettings(true, IDLE_MS, -1, -1, null, 100),
                 topics(),
                 this,
                 Runnable::run);
