@@ -35,8 +35,8 @@ public interface OperatorClock {
     boolean mayEmit();
 
     /**
-     * Announces that the operator holds results back, so that the task follows upstream tasks closely and its status can
-     * say what it waits for.
+     * Announces that the operator holds results back. Time behind the next repartition then waits for them, and the
+     * task's status can say when they are due.
      *
      * @param dueMs maps the highest timestamp observed to the stream time at which a held result is due, or to {@link
      *     #NONE}; called about once per commit

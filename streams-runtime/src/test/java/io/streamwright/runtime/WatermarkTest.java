@@ -252,6 +252,63 @@ class WatermarkTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void aggregateWithTimeToLive_continuesIntoASecondBacklog(boolean restarts) throws InterruptedException {
+        try (var harness = new AppHarness(directory)) {
+            Orders orders = Orders.create(harness, 4);
+            var builder = new StreamsBuilder();
+            builder.<String, String>stream(orders.in())
+                    .groupBy((order, customer) -> "all")
+                    .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts")
+                            .withTimeToLive(Duration.ofSeconds(61)))
+                    .toStream()
+                    .to(orders.out(), Produced.valueSerde(Serdes.Long()));
+            Topology topology = builder.build();
+            for (List<Integer> starts : restarts ? List.of(List.of(0), List.of(101)) : List.of(List.of(0, 101))) {
+                try (StreamsApp app = harness.app(
+                        topology, harness.settings("watermark.idle.ms", "0", "commit.interval.ms", "200"))) {
+                    app.start();
+                    for (int from : starts) {
+                        app.pause();
+                        orders.write(from, from + 101);
+                        app.resume();
+                        assertThat(app.awaitCaughtUp(LONG)).isTrue();
+                    }
+                }
+            }
+            assertThat(orders.counted()).isEqualTo(202);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void mergedSourceWhoseProducerIsBehind_isNotLate(int partitions) {
+        try (var harness = new AppHarness(directory)) {
+            Orders fast = Orders.create(harness, partitions);
+            Orders slow = Orders.create(harness, partitions);
+            var builder = new StreamsBuilder();
+            builder.<String, String>stream(fast.in())
+                    .merge(builder.stream(slow.in()))
+                    .groupBy((order, customer) -> customer)
+                    .windowedBy(TimeWindows.ofSizeWithNoGrace(Orders.HOUR))
+                    .count()
+                    .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                    .toStream((window, count) -> window.toString())
+                    .to(fast.out(), Produced.valueSerde(Serdes.Long()));
+            try (StreamsApp app = harness.app(builder.build(), harness.settings("watermark.idle.ms", "3600000"))) {
+                app.start();
+                fast.write(0, 220);
+                slow.write(0, 100);
+                await().atMost(LONG).until(() -> fast.counted() > 0);
+
+                slow.write(100, 220);
+
+                await().atMost(LONG).until(fast::counted, Long.valueOf(2 * 180)::equals);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void recordsReleasedByAPunctuation_areNotLate(boolean repartitionsAgain) throws InterruptedException {
         try (var harness = new AppHarness(directory)) {
             Orders orders = Orders.create(harness, 4);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.serialization.Serdes;
@@ -221,6 +223,62 @@ class EventTimeTest {
         assertThat(finals()).isEmpty();
         driver.advanceWallClockTime(ofSeconds(2));
         assertThat(finals()).containsExactly("a=null");
+    }
+
+    /** The operators emit a record after others with later timestamps. */
+    @ParameterizedTest
+    @ValueSource(strings = {"leftJoin", "timeLimit", "hoppingFinal", "hoppingSuppressed"})
+    void resultsThatAnOperatorHoldsBack_areNotLateBehindARepartition(String operator) {
+        var builder = new StreamsBuilder();
+        KStream<String, String> in = builder.stream("in");
+        KStream<String, String> byValue = in.selectKey((key, value) -> value);
+        var hopping = TimeWindows.ofSizeWithNoGrace(ofSeconds(30)).advanceBy(ofSeconds(5));
+        KStream<?, ?> results = switch (operator) {
+            case "leftJoin" ->
+                in.leftJoin(
+                        in.filter((key, value) -> value.equals("matched")),
+                        (left, right) -> left,
+                        JoinWindows.ofTimeDifferenceAndGrace(Duration.ZERO, ofSeconds(30)));
+            case "timeLimit" ->
+                byValue.toTable(Materialized.with(Serdes.String(), Serdes.String()))
+                        .suppress(Suppressed.untilTimeLimit(ofSeconds(30), Suppressed.BufferConfig.unbounded()))
+                        .toStream();
+            case "hoppingFinal" ->
+                byValue.groupByKey()
+                        .windowedBy(hopping)
+                        .emitStrategy(EmitStrategy.onWindowClose())
+                        .count()
+                        .toStream();
+            default ->
+                byValue.groupByKey()
+                        .windowedBy(hopping)
+                        .count()
+                        .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                        .toStream();
+        };
+        var emitted = new AtomicLong();
+        results.map((key, value) -> KeyValue.pair((key + "=" + value).contains("end") ? "end" : "all", "result"))
+                .peek((key, value) -> emitted.addAndGet(key.equals("all") ? 1 : 0))
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(ofSeconds(10)))
+                .count(Named.as("count"))
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                .toStream((window, count) -> window.key())
+                .filter((key, count) -> key.equals("all"))
+                .mapValues(count -> count.toString())
+                .to("out");
+        start(builder, Map.of("in", 2));
+
+        for (int second = 0; second < 90; second++) {
+            pipe(second % 2 == 0 ? "matched" : "single-" + second, NOW_MS + 1_000L * second);
+        }
+        pipe("end", NOW_MS + 1_000_000);
+        pipe("end-2", NOW_MS + 2_000_000);
+
+        assertThat(drops("late")).isZero();
+        assertThat(finals().stream().mapToLong(Long::parseLong).sum())
+                .isPositive()
+                .isEqualTo(emitted.get());
     }
 
     private void start(int partitions, String... more) {

@@ -17,7 +17,8 @@ public final class Clocks {
      *
      * @param name the name of the operator's store; operators of a task that give the same name share a clock
      * @param observedMs the highest timestamp in that store
-     * @param earliestResult maps a stream time to a lower bound for the timestamps of the operator's future results
+     * @param earliestResult maps a stream time to a lower bound for the timestamps of the operator's future results,
+     *     or to {@link Long#MIN_VALUE} if none is known
      * @param listener emits due results when time advances without a record, or after a commit interrupted emitting
      */
     public static OperatorClock open(

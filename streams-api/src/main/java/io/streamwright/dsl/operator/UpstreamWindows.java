@@ -45,15 +45,15 @@ public record UpstreamWindows(
     }
 
     /**
-     * Returns a lower bound for the record timestamps of upstream results whose windows end after {@code timeMs}; -1 if
-     * no bound is known.
+     * Returns a lower bound for the record timestamps of upstream results whose windows end after {@code timeMs};
+     * {@link Long#MIN_VALUE} if no bound is known.
      */
     public long firstEndingAfter(long timeMs) {
         return hasOtherInput
-                ? -1
+                ? Long.MIN_VALUE
                 : aggregations.stream()
                         .mapToLong(table -> table.closing().firstEndingAfter().applyAsLong(timeMs))
                         .min()
-                        .orElse(-1);
+                        .orElse(Long.MIN_VALUE);
     }
 }

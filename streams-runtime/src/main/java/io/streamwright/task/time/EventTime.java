@@ -216,13 +216,24 @@ public final class EventTime {
         if (!inputs.hasWatermarks()) {
             taskTime.advance(timestamp);
         } else if (timestamp > taskTime.streamTime()) {
-            // The first record after the watermark has caught up is live input, rather than the middle of a backlog.
-            if (hasOneWriter || observedMs <= taskTime.streamTime()) {
+            if (hasOneWriter || (observedMs <= taskTime.streamTime() && !hasBacklog())) {
                 taskTime.advanceInOrder(timestamp);
             }
             observedMs = Math.max(observedMs, timestamp);
             taskTime.advance(inputs.streamTimeMs());
         }
+    }
+
+    /**
+     * Returns whether older records may follow the first one that arrives after the watermark has caught up. A live
+     * record arrives alone, and only the task that forwards it can have had unread input.
+     */
+    private boolean hasBacklog() {
+        return sample.writers().isEmpty()
+                || queues.stream()
+                        .anyMatch(queue -> queue.size() > 0
+                                && layout.hasWatermark(queue.partition().topic()))
+                || watermarkedTopics().anyMatch(topic -> sample.tasksWithUnreadInput(topic) > 1);
     }
 
     /**
@@ -283,11 +294,14 @@ public final class EventTime {
     private void advanceOutput(String topic, OutputProgress output) {
         TimeFlow flow = layout.flow(task);
         int[] feeding = inputsOf(flow.sourcesOf(topic));
-        long floorMs = flow.sinksOf(topic).stream()
-                .mapToLong(sink -> clocks.node(sink).floorMs())
-                .min()
-                .orElseThrow();
-        output.advance(inputs.leadMs(feeding), floorMs, inputs.watermarkMs(feeding));
+        long heldBackMs = 0;
+        long floorMs = Long.MAX_VALUE;
+        for (String name : flow.sinksOf(topic)) {
+            OperatorClocks.Node sink = clocks.node(name);
+            heldBackMs = Math.max(heldBackMs, sink.heldBackMs(output.maxTimestamp()));
+            floorMs = Math.min(floorMs, sink.floorMs());
+        }
+        output.advance(inputs.leadMs(feeding), heldBackMs, floorMs, inputs.watermarkMs(feeding));
     }
 
     /**

@@ -46,6 +46,12 @@ final class InputWatermark {
     private boolean neverWritten;
 
     /**
+     * How far below the newest record results can be that operators upstream still hold back. A record shows only that
+     * time has advanced to this much before its timestamp.
+     */
+    private long heldBackMs;
+
+    /**
      * Restores the watermark of one input partition from the committed offset metadata, {@code saved}.
      *
      * @param queues the queues of all input partitions of the task
@@ -95,6 +101,7 @@ final class InputWatermark {
                 .allMatch(writer -> writer.limitMs() == SavedTimes.NONE
                         && writer.maxTimestamp() == SavedTimes.NONE
                         && writer.caughtUpAtMs() == sample.timeMs());
+        heldBackMs = writers.stream().mapToLong(WriterState::heldBackMs).max().orElseThrow();
         noteFrontier(sample.timeMs(), fastestMs);
 
         Mark last = pending.isEmpty() ? applied : pending.getLast();
@@ -110,7 +117,8 @@ final class InputWatermark {
     }
 
     private void noteFrontier(long sampleMs, long fastestMs) {
-        long[] frontier = queues.stream().mapToLong(InputQueue::partitionTime).toArray();
+        long[] frontier =
+                IntStream.range(0, queues.size()).mapToLong(this::reachedMs).toArray();
         frontier[index] = Math.max(frontier[index], fastestMs);
         if (frontiers.isEmpty()
                 || !Arrays.equals(frontier, frontiers.lastEntry().getValue())) {
@@ -123,6 +131,11 @@ final class InputWatermark {
                 frontiers.remove(times.get(position));
             }
         }
+    }
+
+    /** Returns the event time that the consumed records of an input partition show. */
+    private long reachedMs(int input) {
+        return LongMath.saturatedSubtract(queues.get(input).partitionTime(), input == index ? heldBackMs : 0);
     }
 
     private long slowestMs(List<WriterState> writers, int input) {
@@ -153,13 +166,12 @@ final class InputWatermark {
 
     /**
      * Returns whether the watermark has reached the timestamps of all records that this task has processed, or that
-     * upstream tasks had written when their progress was last read.
+     * upstream tasks had written when their progress was last read, as far as the results that those hold back allow.
      */
     boolean isSettled() {
         return pending.isEmpty()
                 && limitMs(index) >= writtenMs
-                && IntStream.range(0, queues.size())
-                        .allMatch(input -> limitMs(input) >= queues.get(input).partitionTime());
+                && IntStream.range(0, queues.size()).allMatch(input -> limitMs(input) >= reachedMs(input));
     }
 
     /**

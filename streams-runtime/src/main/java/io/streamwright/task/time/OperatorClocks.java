@@ -1,5 +1,7 @@
 package io.streamwright.task.time;
 
+import com.google.common.graph.Traverser;
+import com.google.common.math.LongMath;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.ProcessorNode;
@@ -97,7 +99,9 @@ public final class OperatorClocks {
         SharedClock first = null;
         long firstDueMs = Long.MAX_VALUE;
         for (SharedClock clock : clocks.values()) {
-            long dueMs = clock.observedMs < 0 ? OperatorClock.NONE : clock.dueMs.applyAsLong(clock.observedMs);
+            long dueMs = clock.observedMs < 0 || clock.dueMs == null
+                    ? OperatorClock.NONE
+                    : clock.dueMs.applyAsLong(clock.observedMs);
             if (dueMs > clock.timeMs && dueMs < firstDueMs) {
                 first = clock;
                 firstDueMs = dueMs;
@@ -208,6 +212,23 @@ public final class OperatorClocks {
             return floorMs;
         }
 
+        /**
+         * Returns how far below {@code receivedMs}, the highest timestamp that has reached this node, the timestamps of
+         * results can be that operators upstream still hold back; 0 if there are no such operators.
+         */
+        long heldBackMs(long receivedMs) {
+            long lagMs = 0;
+            if (holdsResults) {
+                for (Node ancestor :
+                        Traverser.<Node>forGraph(node -> node.parents).breadthFirst(this)) {
+                    for (SharedClock clock : ancestor.clocks) {
+                        lagMs = Math.max(lagMs, clock.heldBackMs(receivedMs));
+                    }
+                }
+            }
+            return lagMs;
+        }
+
         void setSourceFloor(long timeMs) {
             floorMs = timeMs;
         }
@@ -266,7 +287,9 @@ public final class OperatorClocks {
 
         private Node lastUser;
         private Runnable listener;
-        private LongUnaryOperator dueMs = any -> NONE;
+        /** Null unless the operator holds results back. */
+        private @Nullable LongUnaryOperator dueMs;
+
         private long observedMs;
         private long timeMs;
 
@@ -300,6 +323,17 @@ public final class OperatorClocks {
                 timeMs = Math.max(timeMs, floorMs);
                 lastUser.floorMs = Math.max(NONE, Math.min(floorMs, earliestResult.applyAsLong(floorMs)));
             }
+        }
+
+        /**
+         * A timestamp above those that the operator has seen was shifted by a processor or comes from another branch.
+         * It does not add to the lag, or an operator without input would stop time downstream.
+         */
+        long heldBackMs(long receivedMs) {
+            long earliestMs = dueMs == null ? Long.MIN_VALUE : earliestResult.applyAsLong(timeMs);
+            return earliestMs == Long.MIN_VALUE
+                    ? 0
+                    : LongMath.saturatedSubtract(Math.min(receivedMs, observedMs), earliestMs);
         }
 
         @Override

@@ -15,6 +15,7 @@ public final class OutputProgress {
     private long maxTimestamp = SavedTimes.NONE;
     private long watermarkMs = SavedTimes.NONE;
     private long inputWatermarkMs = Long.MAX_VALUE;
+    private long heldBackMs;
 
     OutputProgress(String topic) {
         this.key = "output/" + topic + "/";
@@ -32,11 +33,13 @@ public final class OutputProgress {
      *
      * @param leadMs how far the task's input is ahead of its slowest upstream task; subtracted from the highest
      *     timestamp written
+     * @param newHeldBackMs how far below that timestamp results can be that the task's operators still hold back
      * @param floorMs the event time that the sinks have reached even without records; {@code Long.MAX_VALUE} is ignored
      * @param newInputWatermarkMs the event time up to which upstream tasks have written this task's input
      */
-    void advance(long leadMs, long floorMs, long newInputWatermarkMs) {
-        watermarkMs = Math.max(watermarkMs, maxTimestamp - leadMs);
+    void advance(long leadMs, long newHeldBackMs, long floorMs, long newInputWatermarkMs) {
+        heldBackMs = newHeldBackMs;
+        watermarkMs = Math.max(watermarkMs, maxTimestamp - Math.max(leadMs, heldBackMs));
         if (floorMs != Long.MAX_VALUE) {
             watermarkMs = Math.max(watermarkMs, floorMs);
         }
@@ -67,12 +70,20 @@ public final class OutputProgress {
         return inputWatermarkMs;
     }
 
+    /** Returns how far below {@link #maxTimestamp} results can be that the task's operators still hold back. */
+    long heldBackMs() {
+        return heldBackMs;
+    }
+
     void save(SavedTimes saved) {
         saved.put(key + "records", records);
         saved.put(key + "max", maxTimestamp);
         saved.put(key + "watermark", watermarkMs);
         if (inputWatermarkMs != Long.MAX_VALUE) {
             saved.put(key + "input", inputWatermarkMs);
+        }
+        if (heldBackMs != 0) {
+            saved.put(key + "held", heldBackMs);
         }
     }
 
@@ -85,6 +96,7 @@ public final class OutputProgress {
         maxTimestamp = saved.get(key + "max");
         watermarkMs = saved.get(key + "watermark");
         inputWatermarkMs = saved.get(key + "input", Long.MAX_VALUE);
+        heldBackMs = saved.get(key + "held", 0);
         return saved.get(key + "records") != SavedTimes.NONE;
     }
 }

@@ -1,5 +1,7 @@
 package io.streamwright.task.time;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskSpec;
@@ -9,6 +11,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.time.UpstreamSample.WriterState;
 import io.streamwright.topology.Blueprint;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -174,10 +177,17 @@ public final class UpstreamMonitor {
         Map<String, List<WriterState>> writers = new HashMap<>();
         Set<TaskId> throttled = new HashSet<>();
         for (String topic : current.trackedTopics()) {
-            List<WriterState> states = current.writers(topic).stream()
-                    .map(writer -> tracker(writer).update(timeMs, positions, endOffsets, writers))
-                    .toList();
-            writers.put(topic, states);
+            List<WriterState> states = new ArrayList<>();
+            List<WriterState> sources = new ArrayList<>();
+            for (WatermarkLayout.Writer writer : current.writers(topic)) {
+                WriterTracker tracker = tracker(writer);
+                WriterState state = tracker.update(timeMs, positions, endOffsets, writers);
+                states.add(state);
+                sources.addAll(
+                        tracker.updateMergedSources(timeMs, state, positions, endOffsets, current.trackedTopics()));
+            }
+            writers.put(topic, ImmutableList.copyOf(Iterables.concat(states, sources)));
+            // Without the sources: a task that paused for one of its own inputs could never read that input.
             throttled.addAll(tooFarAhead(current, topic, states, backlog(topic::equals, positions, endOffsets)));
         }
         boolean changed =

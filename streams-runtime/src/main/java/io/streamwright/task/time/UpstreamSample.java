@@ -1,5 +1,6 @@
 package io.streamwright.task.time;
 
+import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param version increases when progress or end offsets change
  * @param endOffsets the end offsets of the tasks' input partitions, read after the progress so that they lie beyond
  *     every record that it covers
- * @param writers by repartition topic, the progress of each task that writes it
+ * @param writers by repartition topic, the progress of each task that writes it, and of each {@link MergedSource}
  * @param throttled the tasks that must pause because they are too far ahead of other writers or of their readers
  */
 record UpstreamSample(
@@ -36,6 +37,15 @@ record UpstreamSample(
         return endOffsets.getOrDefault(partition, Long.MAX_VALUE);
     }
 
+    /** Returns the number of tasks that write a repartition topic and have not committed all of their input. */
+    long tasksWithUnreadInput(String topic) {
+        return writers.getOrDefault(topic, List.of()).stream()
+                .filter(writer -> writer.lag() > 0)
+                .map(WriterState::task)
+                .distinct()
+                .count();
+    }
+
     /**
      * How far in event time one upstream task has written one repartition topic.
      *
@@ -43,6 +53,7 @@ record UpstreamSample(
      *     or {@code inputTimeMs} if it commits no progress
      * @param watermarkMs the event time up to which its output is complete; -1 if it commits no progress
      * @param maxTimestamp the highest timestamp written
+     * @param heldBackMs how far below {@code maxTimestamp} results can be that its operators still hold back
      * @param caughtUpAtMs the monotonic time up to which it has processed all source records that could reach it
      * @param idleAtMs the latest monotonic time after which it wrote nothing and was caught up for the configured idle
      *     time
@@ -57,6 +68,7 @@ record UpstreamSample(
             long limitMs,
             long watermarkMs,
             long maxTimestamp,
+            long heldBackMs,
             long caughtUpAtMs,
             long idleAtMs,
             long inputTimeMs,
@@ -64,6 +76,11 @@ record UpstreamSample(
             long quietSinceMs,
             TopicPartition laggingInput,
             long lag) {
+
+        /** Returns the value of {@link #idleAtMs()} for a writer; {@link #NEVER} if it is not idle. */
+        static long idleAtMs(long caughtUpAtMs, long quietSinceMs, long idleMs) {
+            return caughtUpAtMs >= LongMath.saturatedAdd(quietSinceMs, idleMs) ? caughtUpAtMs - idleMs : NEVER;
+        }
 
         TimeStatus.Writer of(String topic) {
             return new TimeStatus.Writer(task, topic, limitMs, laggingInput, lag);

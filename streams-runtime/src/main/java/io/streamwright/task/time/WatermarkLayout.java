@@ -67,11 +67,12 @@ final class WatermarkLayout {
 
     /**
      * Returns whether the records of a repartition topic reach downstream operators in the order in which a single
-     * upstream task read them, so that there is no slower task for event time to wait for.
+     * upstream task read them from one partition, so that there is nothing slower for event time to wait for.
      */
     private boolean keepsOrder(String topic) {
         Writer first = writers.get(topic).get(0);
         return writers.get(topic).size() == 1
+                && first.inputs.size() == 1
                 && !flow(first.task).usesTime()
                 && first.inputs.stream().noneMatch(input -> watermarked.contains(input.topic()))
                 && readers.get(topic).stream()

@@ -1,15 +1,16 @@
 package io.streamwright.task.time;
 
-import com.google.common.math.LongMath;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.UpstreamSample.WriterState;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -37,6 +38,8 @@ final class WriterTracker {
      * Used to estimate how many records it is ahead of slower tasks.
      */
     private final NavigableMap<Long, Long> recordsByWatermark = new TreeMap<>();
+
+    private final Map<TopicPartition, MergedSource> mergedSources = new HashMap<>();
 
     private boolean commitsProgress;
     private boolean paused;
@@ -88,19 +91,23 @@ final class WriterTracker {
             lastInputMs = nowMs;
         }
         pursue(newTarget(nowMs, endOffsets, upstream), positions);
-        long idleAtMs = caughtUpAtMs >= LongMath.saturatedAdd(quietSinceMs, idleMs)
-                ? caughtUpAtMs - idleMs
-                : UpstreamSample.NEVER;
+        long idleAtMs = WriterState.idleAtMs(caughtUpAtMs, quietSinceMs, idleMs);
+        if (idleAtMs >= lastInputMs && hasOneWatermarkedInput()) {
+            idleAtMs = caughtUpAtMs; // its own watermark has already waited for idle tasks further upstream
+        }
         ToLongFunction<TopicPartition> lag = input -> Math.max(
                 0,
                 endOffsets.getOrDefault(input, 0L)
                         - Objects.requireNonNull(positions.get(input)).offset());
-        TopicPartition laggingInput = Collections.max(writer.inputs(), Comparator.comparingLong(lag));
+        TopicPartition laggingInput = Collections.max(
+                writer.inputs(),
+                Comparator.comparingLong(lag).thenComparing(input -> upstream.containsKey(input.topic())));
         return new WriterState(
                 writer.task(),
                 commitsProgress ? progress.watermarkMs() : inputTimeMs,
                 progress.watermarkMs(),
                 progress.maxTimestamp(),
+                progress.heldBackMs(),
                 caughtUpAtMs,
                 idleAtMs,
                 inputTimeMs,
@@ -108,6 +115,10 @@ final class WriterTracker {
                 quietSinceMs,
                 laggingInput,
                 lag.applyAsLong(laggingInput));
+    }
+
+    private boolean hasOneWatermarkedInput() {
+        return progress.inputWatermarkMs() != Long.MAX_VALUE && writer.inputs().size() == 1;
     }
 
     private Target newTarget(
@@ -151,6 +162,34 @@ final class WriterTracker {
                         .allMatch(input ->
                                 Objects.requireNonNull(positions.get(input)).offset() + slack
                                         >= wanted.endOffsets.getOrDefault(input, Long.MAX_VALUE));
+    }
+
+    /**
+     * Returns the state of each source partition that the task combines with other inputs. Call it after {@code
+     * update}, with the same offsets.
+     *
+     * @param task the result of {@code update}
+     * @param repartitionTopics the topics that are not sources, for which the task's own progress accounts
+     */
+    List<WriterState> updateMergedSources(
+            long nowMs,
+            WriterState task,
+            Map<TopicPartition, OffsetAndMetadata> positions,
+            Map<TopicPartition, Long> endOffsets,
+            Set<String> repartitionTopics) {
+        if (writer.inputs().size() == 1 || !commitsProgress) {
+            return List.of();
+        }
+        return writer.inputs().stream()
+                .filter(input -> !repartitionTopics.contains(input.topic()))
+                .map(input -> mergedSources
+                        .computeIfAbsent(input, any -> new MergedSource(input, idleMs))
+                        .update(
+                                nowMs,
+                                task,
+                                Objects.requireNonNull(positions.get(input)),
+                                endOffsets.getOrDefault(input, Long.MAX_VALUE)))
+                .toList();
     }
 
     /**

@@ -177,6 +177,27 @@ class UpstreamMonitorTest implements Clock {
     }
 
     @Test
+    void mergedSource_holdsTimeBackUntilItIsIdle_butNeverThrottlesItsOwnTask() {
+        var slow = new TopicPartition("slow", 0);
+        tasks = List.of(
+                new TaskSpec(
+                        new TaskId(0, 0), topology.subTopologies().get(0), Map.of(source(0), "source", slow, "source")),
+                tasks.get(2));
+        committed.put(slow, new OffsetAndMetadata(1, new CommittedTime(300, Map.of()).encode()));
+        endOffsets.put(slow, 2L);
+        commit(0, 1, 400);
+        watermarkAfter(0);
+        commit(0, 300_000, 900);
+
+        assertThat(watermarkAfter(10 * IDLE_MS)).as("with unread input").isEqualTo(300);
+        assertThat(monitor.latest(nowMs, true).throttled()).isEmpty();
+
+        committed.put(slow, new OffsetAndMetadata(2, new CommittedTime(350, Map.of()).encode()));
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(350);
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
+    }
+
+    @Test
     void newPartition_holdsTimeBackWithoutMovingItBackwards() {
         commit(0, 1, 900);
         commit(1, 1, 900);
@@ -236,7 +257,7 @@ class UpstreamMonitorTest implements Clock {
     private void commit(int partition, long records, long timestamp) {
         var progress = new OutputProgress(SHUFFLED.topic());
         LongStream.range(0, records).forEach(record -> progress.written(timestamp));
-        progress.advance(0, SavedTimes.NONE, Long.MAX_VALUE);
+        progress.advance(0, 0, SavedTimes.NONE, Long.MAX_VALUE);
         var saved = new SavedTimes();
         progress.save(saved);
         committed.put(
