@@ -36,6 +36,7 @@ final class FrameChannel implements Closeable {
 
     private final SocketChannel channel;
     private final Selector selector;
+    private final SelectionKey key;
 
     /**
      * Wraps a socket channel and makes it non-blocking. The channel is closed with this object, or at once if this
@@ -48,6 +49,13 @@ final class FrameChannel implements Closeable {
             this.selector = Selector.open();
         } catch (IOException failure) {
             closeOrWarn(channel);
+            throw failure;
+        }
+        try {
+            // Before another thread can close the selector: during a registration, the JDK fails that with an NPE.
+            this.key = channel.register(selector, 0);
+        } catch (IOException failure) {
+            close();
             throw failure;
         }
     }
@@ -96,7 +104,7 @@ final class FrameChannel implements Closeable {
             throw new InterruptedIOException("interrupted while waiting for the other process");
         }
         try {
-            channel.register(selector, operation);
+            key.interestOps(operation);
             selector.select(ready -> {}, remaining.toMillis() + 1);
         } catch (ClosedSelectorException | CancelledKeyException closed) {
             throw new IOException("the connection was closed", closed);
