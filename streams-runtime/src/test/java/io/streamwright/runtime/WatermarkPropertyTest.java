@@ -63,7 +63,8 @@ class WatermarkPropertyTest {
         SESSIONS,
         WINDOWS_OF_WINDOWS,
         LEFT_JOIN,
-        TIME_TO_LIVE
+        TIME_TO_LIVE,
+        WINDOWS_OF_A_LEFT_JOIN
     }
 
     enum Route {
@@ -235,6 +236,11 @@ class WatermarkPropertyTest {
                                 .withCachingDisabled()
                                 .withTimeToLive(ofMillis(SIZE_MS)))
                         .toStream();
+            case WINDOWS_OF_A_LEFT_JOIN ->
+                results(
+                        Shape.TUMBLING,
+                        results(Shape.LEFT_JOIN, ids, suppress).selectKey((group, pair) -> "all"),
+                        suppress);
         };
     }
 
@@ -273,6 +279,14 @@ class WatermarkPropertyTest {
                         .flatMap(event -> Stream.of("id" + event.id, "null")
                                 .map(value -> event.group + "id" + event.id + "=" + value))
                         .toList();
+            case WINDOWS_OF_A_LEFT_JOIN ->
+                batch(
+                        Shape.TUMBLING,
+                        events.stream()
+                                .filter(event -> isLeft("id" + event.id))
+                                .flatMap(left -> resultTimes(left, events))
+                                .map(time -> new Event(0, "all", time))
+                                .toList());
         };
     }
 
@@ -302,12 +316,22 @@ class WatermarkPropertyTest {
     }
 
     private static Stream<String> pairs(Event left, List<Event> events) {
-        List<String> partners = within(events, left.group, left.time - SIZE_MS, left.time + SIZE_MS)
-                .map(right -> "id" + right.id)
-                .filter(id -> !isLeft(id))
-                .toList();
+        List<String> partners =
+                partners(left, events).map(right -> "id" + right.id).toList();
         return (partners.isEmpty() ? List.of("null") : partners)
                 .stream().map(right -> left.group + "=id" + left.id + "+" + right);
+    }
+
+    private static Stream<Long> resultTimes(Event left, List<Event> events) {
+        List<Long> times = partners(left, events)
+                .map(right -> Math.max(left.time, right.time))
+                .toList();
+        return times.isEmpty() ? Stream.of(left.time) : times.stream();
+    }
+
+    private static Stream<Event> partners(Event left, List<Event> events) {
+        return within(events, left.group, left.time - SIZE_MS, left.time + SIZE_MS)
+                .filter(right -> !isLeft("id" + right.id));
     }
 
     private static Stream<Event> within(List<Event> events, String group, long firstMs, long lastMs) {

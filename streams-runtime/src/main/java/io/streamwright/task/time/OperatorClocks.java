@@ -326,8 +326,9 @@ public final class OperatorClocks {
         }
 
         /**
-         * A timestamp above those that the operator has seen was shifted by a processor or comes from another branch.
-         * It does not add to the lag, or an operator without input would stop time downstream.
+         * Returns this operator's share of {@link Node#heldBackMs}. A timestamp above those that it has seen was shifted
+         * by a processor or comes from another branch, and does not count. Otherwise an operator without input would stop
+         * time downstream.
          */
         long heldBackMs(long receivedMs) {
             long earliestMs = dueMs == null ? Long.MIN_VALUE : earliestResult.applyAsLong(timeMs);
