@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler;
+import io.streamwright.kstream.Joined;
 import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Suppressed;
@@ -31,9 +34,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Tag;
@@ -303,6 +309,41 @@ class WatermarkTest {
                 slow.write(100, 220);
 
                 await().atMost(LONG).until(fast::counted, Long.valueOf(2 * 180)::equals);
+            }
+        }
+    }
+
+    @Test
+    void joinWithGrace_waitsForTheWatermarkOfItsTable() {
+        try (var harness = new AppHarness(directory)) {
+            Orders orders = Orders.create(harness, 4);
+            Orders versions = Orders.create(harness, 4);
+            var builder = new StreamsBuilder();
+            KTable<String, String> latestOrders = builder.<String, String>stream(versions.in())
+                    .map((order, customer) -> KeyValue.pair(customer, order))
+                    .toTable(Materialized.as(Stores.persistentVersionedKeyValueStore("latest", Orders.HOUR)));
+            builder.<String, String>stream(orders.in())
+                    .map((order, customer) -> KeyValue.pair(customer, order))
+                    .leftJoin(
+                            latestOrders,
+                            (order, latest) -> order.equals(latest) ? 1L : 0L,
+                            Joined.<String, String, String>as("as-of").withGracePeriod(Duration.ofMinutes(1)))
+                    .to(orders.out(), Produced.valueSerde(Serdes.Long()));
+            try (StreamsApp app = harness.app(builder.build(), harness.settings("watermark.idle.ms", "3600000"))) {
+                app.start();
+                orders.write(0, 220);
+                versions.write(0, 100);
+                await().atMost(LONG)
+                        .until(() -> !harness.read(orders.out(), new LongDeserializer())
+                                .isEmpty());
+
+                versions.write(100, 220);
+
+                Callable<List<Long>> matches = () -> harness.read(orders.out(), new LongDeserializer()).stream()
+                        .map(ConsumerRecord::value)
+                        .toList();
+                assertThat(await().atMost(LONG).until(matches, all -> all.size() >= 180))
+                        .containsOnly(1L);
             }
         }
     }

@@ -133,8 +133,12 @@ public final class EventTime {
                 .anyMatch(writer -> writer.task().equals(task) && layout.mayThrottle(writer));
         if (inputs.hasWatermarks()) {
             for (TopologyNode node : subTopology.nodes()) {
-                int[] scope = inputsOf(layout.flow(task).scope(node.name()));
-                clocks.node(node.name()).follow(() -> inputs.leadMs(scope));
+                Set<String> scope = layout.flow(task).scope(node.name());
+                Set<String> upstream = layout.flow(task).upstreamSources(node.name());
+                int[] all = inputsOf(scope);
+                int[] own = inputsOf(upstream);
+                int[] shared = inputsOf(Sets.difference(scope, upstream));
+                clocks.node(node.name()).follow(() -> inputs.leadMs(all), () -> inputs.leadMs(own, shared) > 0);
             }
         }
     }

@@ -79,8 +79,13 @@ final class InputTimes {
      * @param inputs indexes of the task's input partitions
      */
     long leadMs(int[] inputs) {
+        return leadMs(inputs, inputs);
+    }
+
+    /** Like {@link #leadMs(int[])}, but compares {@code inputs} with the upstream tasks of {@code others}. */
+    long leadMs(int[] inputs, int[] others) {
         long leadMs = 0;
-        for (int held : inputs) {
+        for (int held : others) {
             InputWatermark watermark = watermarks[held];
             if (watermark != null) {
                 for (int input : inputs) {

@@ -166,6 +166,7 @@ public final class OperatorClocks {
         private final List<SharedClock> clocks = new ArrayList<>();
 
         private @Nullable LongSupplier inputLead;
+        private BooleanSupplier sharedStoreIsBehind = () -> false;
 
         /**
          * A lower bound for the timestamps that this node will still forward, late records aside; {@link
@@ -204,8 +205,16 @@ public final class OperatorClocks {
             return inputLead == null ? 0 : inputLead.getAsLong();
         }
 
-        void follow(LongSupplier leadMs) {
+        /**
+         * Makes the node's time wait for upstream tasks.
+         *
+         * @param leadMs supplies the value of {@link #leadMs}
+         * @param storeIsBehind tells whether records that are older than the node's input may still reach a store that
+         *     it shares with other nodes, such as the table of a join
+         */
+        void follow(LongSupplier leadMs, BooleanSupplier storeIsBehind) {
             inputLead = leadMs;
+            sharedStoreIsBehind = storeIsBehind;
         }
 
         long floorMs() {
@@ -319,6 +328,9 @@ public final class OperatorClocks {
         void advance() {
             timeMs = Math.max(timeMs, observedMs - lastUser.inputLeadMs());
             long floorMs = users.stream().mapToLong(Node::inputFloorMs).min().orElseThrow();
+            if (lastUser.sharedStoreIsBehind.getAsBoolean()) {
+                floorMs = Math.min(floorMs, timeMs);
+            }
             if (floorMs != Long.MAX_VALUE) {
                 timeMs = Math.max(timeMs, floorMs);
                 lastUser.floorMs = Math.max(NONE, Math.min(floorMs, earliestResult.applyAsLong(floorMs)));

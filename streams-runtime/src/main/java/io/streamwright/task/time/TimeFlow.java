@@ -101,6 +101,11 @@ final class TimeFlow {
         return scopeByNode.get(node);
     }
 
+    /** Returns the names of the source nodes whose records can reach {@code node}. */
+    Set<String> upstreamSources(String node) {
+        return sourcesByNode.get(node);
+    }
+
     /** Returns the repartition topics that the sub-topology writes. */
     Set<String> outputTopics() {
         return sinksByTopic.keySet();
