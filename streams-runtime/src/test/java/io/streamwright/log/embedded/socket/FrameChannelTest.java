@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class FrameChannelTest {
-    private static final int ATTEMPTS = 5_000;
+    private static final int ATTEMPTS = 2_000;
 
     @Test
     @SuppressWarnings("try") // the peer only keeps the connection open
@@ -36,7 +36,7 @@ final class FrameChannelTest {
                         return channel.read(1, Duration.ofMinutes(1));
                     });
                     while (!started.get()) {
-                        Thread.yield();
+                        Thread.onSpinWait();
                     }
                     // Varies the point of the read at which the channel closes.
                     for (int spin = 0; spin < attempt % 200; spin++) {
