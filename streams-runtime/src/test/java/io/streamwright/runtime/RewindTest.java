@@ -55,7 +55,7 @@ class RewindTest {
                 assertThat(app.progress().aborts()).isZero();
 
                 // when a transaction that has changed some of them, deleted one and added one fails again and again
-                harness.write("in", "change", "500", "fail", "", "look", "");
+                harness.write("in", "change", "500", "look", "");
                 assertThat(app.awaitCaughtUp(PATIENCE)).isTrue();
 
                 // then the task sees the committed state, without reading its changelog
@@ -135,8 +135,7 @@ class RewindTest {
                     }
                     state.delete("0000001");
                     state.put("new", 1L);
-                }
-                case "fail" -> {
+                    // In the same record, because a commit can fall between any two records.
                     if (probe.failures.incrementAndGet() <= FAILURES) {
                         throw new IllegalStateException("again");
                     }
