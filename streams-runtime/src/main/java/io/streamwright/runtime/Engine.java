@@ -59,6 +59,7 @@ final class Engine {
      * GlobalLoop} that updates them.
      *
      * @param layout supplies the application's current tasks and internal topics
+     * @param time the settings for watermarks
      * @param sampler the background thread on which the event-time progress of upstream tasks is fetched; null in the
      *     test driver, which has no threads
      */
@@ -69,6 +70,7 @@ final class Engine {
             TopicSetup topics,
             Supplier<TaskLayout> layout,
             GroupMembership membership,
+            TimeSettings time,
             @Nullable BlockingCalls sampler,
             Cleanup cleanup) {
         this.services = services;
@@ -78,14 +80,11 @@ final class Engine {
         this.topics = topics;
         this.membership = membership;
         this.initialTasks = layout.get().tasks().size();
-        boolean partitioned =
-                layout.get().tasks().stream().anyMatch(task -> task.id().partition() > 0);
-        TimeSettings time = settings.task().time();
         this.upstream = new UpstreamMonitor(
                 services.topology(),
                 () -> layout.get().tasks(),
                 settings.applicationId(),
-                sampler == null ? time.forDriver(partitioned) : time,
+                time,
                 log.topics(),
                 services.clock(),
                 sampler);

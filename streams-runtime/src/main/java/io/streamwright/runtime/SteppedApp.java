@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.task.time.TimeSettings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
 import io.streamwright.Topology;
@@ -114,6 +115,11 @@ public final class SteppedApp {
      * @throws io.streamwright.errors.MissingSourceTopicException if source topics do not exist
      */
     public void start() {
+        start(0); // the test driver cannot wait for idle upstream tasks
+    }
+
+    /** Like {@link #start()}, for a caller that advances the clock while watermarks wait {@code idleMs} for idle tasks. */
+    void start(long idleMs) {
         if (running != null) {
             throw new IllegalStateException("application " + settings.applicationId() + " runs already");
         }
@@ -134,7 +140,9 @@ public final class SteppedApp {
                     new LocalTasks(),
                     new RestoreReports(clock));
             var definitions = new TaskDefinitions(services, log.topics());
-            var engine = new Engine(services, definitions, log, topics, () -> layout, membership, null, cleanup);
+            boolean partitioned = layout.tasks().stream().anyMatch(task -> task.id().partition() > 0);
+            TimeSettings time = settings.task().time().forDriver(partitioned, idleMs);
+            var engine = new Engine(services, definitions, log, topics, () -> layout, membership, time, null, cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
             var worker = new Worker(Thread.currentThread().getName(), layout.tasks(), engine);
             cleanup.add(worker::close);

@@ -35,6 +35,11 @@ final class ManualCommitApp implements AutoCloseable, Clock {
 
     /** Starts the application, without running the worker. */
     ManualCommitApp(Topology topology, Properties settings, LogClient log) {
+        this(topology, settings, log, 0);
+    }
+
+    /** Starts the application with watermarks that wait {@code idleMs} for idle tasks. */
+    ManualCommitApp(Topology topology, Properties settings, LogClient log, long idleMs) {
         LogClient delaying = Reflection.newProxy(LogClient.class, (proxy, method, arguments) -> {
             Object result = invoke(log, method, arguments);
             return result instanceof TransactionalWriter writer ? delayCommits(writer) : result;
@@ -47,7 +52,7 @@ final class ManualCommitApp implements AutoCloseable, Clock {
                         settings.getProperty(StreamsConfig.STATE_DIR_CONFIG),
                         settings.getProperty(StreamsConfig.APPLICATION_ID_CONFIG)),
                 this);
-        app.start();
+        app.start(idleMs);
     }
 
     private TransactionalWriter delayCommits(TransactionalWriter writer) {

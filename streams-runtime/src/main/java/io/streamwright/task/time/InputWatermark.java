@@ -94,15 +94,17 @@ final class InputWatermark {
         }
         long fastestMs =
                 writers.stream().mapToLong(WriterState::watermarkMs).max().orElseThrow();
-        writtenMs = Math.min(
-                fastestMs,
-                writers.stream().mapToLong(WriterState::maxTimestamp).max().orElseThrow());
+        long maxTimestamp =
+                writers.stream().mapToLong(WriterState::maxTimestamp).max().orElseThrow();
+        writtenMs = Math.min(fastestMs, maxTimestamp);
         neverWritten = writers.stream()
                 .allMatch(writer -> writer.limitMs() == SavedTimes.NONE
                         && writer.maxTimestamp() == SavedTimes.NONE
                         && writer.caughtUpAtMs() == sample.timeMs());
         heldBackMs = writers.stream().mapToLong(WriterState::heldBackMs).max().orElseThrow();
-        noteFrontier(sample.timeMs(), fastestMs);
+        // The writers' watermarks may still wait for idle tasks further upstream. Their timestamps do not, so the idle
+        // times of successive repartitions run together instead of adding up.
+        noteFrontier(sample.timeMs(), Math.max(fastestMs, LongMath.saturatedSubtract(maxTimestamp, heldBackMs)));
 
         Mark last = pending.isEmpty() ? applied : pending.getLast();
         long[] limitsMs = new long[queues.size()];
@@ -116,10 +118,10 @@ final class InputWatermark {
         }
     }
 
-    private void noteFrontier(long sampleMs, long fastestMs) {
+    private void noteFrontier(long sampleMs, long writersMs) {
         long[] frontier =
                 IntStream.range(0, queues.size()).mapToLong(this::reachedMs).toArray();
-        frontier[index] = Math.max(frontier[index], fastestMs);
+        frontier[index] = Math.max(frontier[index], writersMs);
         if (frontiers.isEmpty()
                 || !Arrays.equals(frontier, frontiers.lastEntry().getValue())) {
             frontiers.put(sampleMs, frontier);

@@ -32,14 +32,13 @@ public record TimeSettings(
     }
 
     /**
-     * Returns these settings adapted to {@code TopologyTestDriver}, which cannot wait for idle upstream tasks, so
-     * {@code idleMs} is 0. With one partition, watermarks are disabled unless idle sources follow the wall clock, so
-     * that output has the same order as in the test driver of Kafka Streams.
+     * Returns these settings adapted to {@code TopologyTestDriver}. With one partition, watermarks are disabled unless
+     * idle sources follow the wall clock, so that output has the same order as in the test driver of Kafka Streams.
      */
-    public TimeSettings forDriver(boolean hasSeveralPartitions) {
+    public TimeSettings forDriver(boolean hasSeveralPartitions, long newIdleMs) {
         return new TimeSettings(
                 watermarks && (hasSeveralPartitions || advancesWhenIdle()),
-                0,
+                newIdleMs,
                 idleAdvanceMs,
                 maxAheadMs,
                 lateRecordsTopic,

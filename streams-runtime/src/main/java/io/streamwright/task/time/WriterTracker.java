@@ -92,9 +92,6 @@ final class WriterTracker {
         }
         pursue(newTarget(nowMs, endOffsets, upstream), positions);
         long idleAtMs = WriterState.idleAtMs(caughtUpAtMs, quietSinceMs, idleMs);
-        if (idleAtMs >= lastInputMs && hasOneWatermarkedInput()) {
-            idleAtMs = caughtUpAtMs; // its own watermark has already waited for idle tasks further upstream
-        }
         ToLongFunction<TopicPartition> lag = input -> Math.max(
                 0,
                 endOffsets.getOrDefault(input, 0L)
@@ -107,7 +104,7 @@ final class WriterTracker {
                 commitsProgress ? progress.watermarkMs() : inputTimeMs,
                 progress.watermarkMs(),
                 progress.maxTimestamp(),
-                progress.heldBackMs(),
+                heldBackMs(upstream),
                 caughtUpAtMs,
                 idleAtMs,
                 inputTimeMs,
@@ -117,8 +114,12 @@ final class WriterTracker {
                 lag.applyAsLong(laggingInput));
     }
 
-    private boolean hasOneWatermarkedInput() {
-        return progress.inputWatermarkMs() != Long.MAX_VALUE && writer.inputs().size() == 1;
+    /** Results that are held back further upstream will reach this task's output as far behind as they are there. */
+    private long heldBackMs(Map<String, List<WriterState>> upstream) {
+        return writer.inputs().stream()
+                .flatMap(input -> upstream.getOrDefault(input.topic(), List.of()).stream())
+                .mapToLong(WriterState::heldBackMs)
+                .reduce(progress.heldBackMs(), Math::max);
     }
 
     private Target newTarget(

@@ -1,0 +1,191 @@
+package io.streamwright.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.log.KeyPartitioner;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.Arguments;
+import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import java.util.SplittableRandom;
+import java.util.List;
+import io.streamwright.KeyValue;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.JoinWindows;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.Produced;
+import io.streamwright.kstream.Repartitioned;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.processor.api.ContextualFixedKeyProcessor;
+import io.streamwright.processor.api.FixedKeyRecord;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** When upstream tasks count as idle, by a manual clock. More seeds: {@code -Dwatermark.seeds=N}. */
+class WatermarkIdleTest {
+    private static final int PARTITIONS = 4;
+    private static final int ROUNDS = 10;
+    private static final long IDLE_MS = 10_000;
+    private static final long STEP_MS = 250;
+
+    /** Allows for the commits that pass time from one sub-topology to the next. */
+    private static final long COMMITS_MS = 3_000;
+
+    /** The way from the source to the last repartition. */
+    enum Route {
+        DIRECT,
+        TWO_REPARTITIONS,
+        PROCESSOR,
+        TWO_PROCESSORS,
+        MERGE,
+        TABLE_JOIN,
+        FOREIGN_KEY_JOIN
+    }
+
+    private AppHarness harness;
+    private Orders orders;
+
+    @BeforeEach
+    void createTopics(@TempDir Path directory) {
+        harness = new AppHarness(directory);
+        orders = Orders.create(harness, PARTITIONS);
+        harness.createTopic("empty", PARTITIONS);
+    }
+
+    @AfterEach
+    void close() {
+        harness.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void endedPartitions_delayFinalResultsByTheIdleTimeOnce(Route route) {
+        var builder = new StreamsBuilder();
+        countByHour(routed(route, builder.stream(orders.in()), builder));
+        orders.write(0, 61); // only one partition gets a record of the second hour
+        try (ManualCommitApp app = start(builder)) {
+            assertThat(runUntil(app, () -> orders.counted() == 60)).isBetween(IDLE_MS, IDLE_MS + COMMITS_MS);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void unmatchedResultsOfAnIdleJoin_areNotLateWhenItsInputResumes(Route route) {
+        var builder = new StreamsBuilder();
+        KStream<String, String> in = builder.stream(orders.in());
+        KStream<String, String> joined = in.leftJoin(
+                in.filter((order, customer) -> order.equals("order-60")),
+                (customer, match) -> customer,
+                JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofMinutes(20)));
+        countByHour(routed(route, joined, builder));
+        orders.write(0, 61); // the last order is matched at once, and the 20 before it wait
+        try (ManualCommitApp app = start(builder)) {
+            runUntil(app, () -> app.nowMs() >= 5 * IDLE_MS);
+            assertThat(orders.counted()).isZero();
+
+            orders.write(61, 110);
+
+            runUntil(app, () -> orders.counted() == 60);
+        }
+    }
+
+    static Stream<Arguments> seeds() {
+        return IntStream.range(0, Integer.getInteger("watermark.seeds", Route.values().length))
+                .mapToObj(seed -> Arguments.of(seed, Route.values()[seed % Route.values().length]));
+    }
+
+    /** Tasks behind the first repartition get so few records that they are often idle. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void livePartitionsWithOlderTimestamps_areNeverTakenForIdle(int seed, Route route) {
+        var random = new SplittableRandom(seed);
+        var builder = new StreamsBuilder();
+        countByHour(routed(route, builder.stream(orders.in()), builder));
+        int[] minutes = random.ints(PARTITIONS, 0, 600).toArray();
+        try (ManualCommitApp app = start(builder)) {
+            for (int round = 0; round < ROUNDS; round++) {
+                for (int partition = 0; partition < PARTITIONS; partition++) {
+                    minutes[partition] += random.nextInt(90);
+                    write(partition, "order-" + round, minutes[partition]);
+                    long nextMs = app.nowMs() + random.nextLong(IDLE_MS / (PARTITIONS + 1));
+                    runUntil(app, () -> app.nowMs() >= nextMs);
+                }
+            }
+            write(0, "last", Integer.MAX_VALUE);
+
+            runUntil(app, () -> orders.counted() == ROUNDS * PARTITIONS);
+        }
+    }
+
+    private void write(int partition, String order, int minute) {
+        String key = IntStream.iterate(0, suffix -> suffix + 1)
+                .mapToObj(suffix -> order + "-" + suffix)
+                .filter(candidate -> KeyPartitioner.partition(candidate.getBytes(UTF_8), PARTITIONS) == partition)
+                .findFirst()
+                .orElseThrow();
+        harness.write(orders.in(), List.of(new ProducerRecord<>(orders.in(), null, minute * 60_000L, key, order)));
+    }
+
+    private static KStream<String, String> routed(Route route, KStream<String, String> in, StreamsBuilder builder) {
+        return switch (route) {
+            case DIRECT -> in;
+            case TWO_REPARTITIONS -> in.repartition(Repartitioned.numberOfPartitions(3));
+            case PROCESSOR -> routed(Route.TWO_REPARTITIONS, in, builder).processValues(Forward::new);
+            case TWO_PROCESSORS ->
+                routed(Route.PROCESSOR, in, builder).repartition().processValues(Forward::new);
+            case MERGE -> in.repartition().merge(builder.stream("empty"));
+            case TABLE_JOIN ->
+                in.map(KeyValue::pair).leftJoin(builder.<String, String>table("empty"), (customer, none) -> customer);
+            case FOREIGN_KEY_JOIN ->
+                in.toTable()
+                        .leftJoin(
+                                builder.<String, String>table("empty"),
+                                customer -> customer,
+                                (customer, none) -> customer)
+                        .toStream();
+        };
+    }
+
+    private void countByHour(KStream<String, String> customersByOrder) {
+        customersByOrder
+                .groupBy((order, customer) -> customer)
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Orders.HOUR))
+                .count()
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                .toStream((window, count) -> window.toString())
+                .to(orders.out(), Produced.valueSerde(Serdes.Long()));
+    }
+
+    private ManualCommitApp start(StreamsBuilder builder) {
+        return new ManualCommitApp(
+                builder.build(), harness.settings("default.dsl.store", "in_memory"), harness.log(), IDLE_MS);
+    }
+
+    /** Returns the time of the manual clock at which the condition held. */
+    private long runUntil(ManualCommitApp app, BooleanSupplier condition) {
+        for (long endMs = app.nowMs() + 6 * IDLE_MS; !condition.getAsBoolean(); app.advance(STEP_MS)) {
+            assertThat(app.nowMs()).as("with %d counted", orders.counted()).isLessThan(endMs);
+            app.run();
+            app.sendCommits();
+            app.run();
+        }
+        return app.nowMs();
+    }
+
+    private static final class Forward extends ContextualFixedKeyProcessor<String, String, String> {
+        @Override
+        public void process(FixedKeyRecord<String, String> record) {
+            context().forward(record);
+        }
+    }
+}
