@@ -1,5 +1,7 @@
 package io.streamwright.topology;
 
+import io.streamwright.processor.api.RecordMetadata;
+import java.util.Optional;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
 import java.util.List;
@@ -23,6 +25,13 @@ public interface OperatorNotes {
      *     otherwise 0
      */
     long dropped(DropReason reason, String detail);
+
+    /**
+     * Runs {@code work} with a buffered record as the current record, so that a drop is attributed to it.
+     *
+     * @param origin the buffered record's topic, partition and offset; empty if it had no input record
+     */
+    void withOrigin(Optional<RecordMetadata> origin, long timestamp, Runnable work);
 
     /**
      * Returns the clock that tracks this operator's stream time, creating it on first use. Call it in the processor's

@@ -17,4 +17,9 @@ public interface TableStore<K, V> {
      * @param previous the result of {@link #row} for this key, if the caller has it; saves serializing the key again
      */
     StoredRow<K, V> write(K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> previous);
+
+    /** Returns whether this is a versioned store whose history retention no longer covers the timestamp. */
+    default boolean isBeforeHistory(long timestamp) {
+        return false;
+    }
 }

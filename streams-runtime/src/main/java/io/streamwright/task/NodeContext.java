@@ -242,6 +242,21 @@ final class NodeContext
     }
 
     @Override
+    public void withOrigin(Optional<RecordMetadata> origin, long timestamp, Runnable work) {
+        Cursor cursor = task.cursor();
+        Cursor.Elsewhere originBefore = cursor.elsewhere();
+        long timestampBefore = cursor.timestamp();
+        cursor.elsewhere(new Cursor.Elsewhere(origin));
+        cursor.timestamp(timestamp);
+        try {
+            work.run();
+        } finally {
+            cursor.elsewhere(originBefore);
+            cursor.timestamp(timestampBefore);
+        }
+    }
+
+    @Override
     public OperatorClock clock(String name, long observedMs, LongUnaryOperator earliestResult, Runnable listener) {
         return node.time().open(name, observedMs, earliestResult, listener);
     }

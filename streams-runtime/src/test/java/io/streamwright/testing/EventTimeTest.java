@@ -5,6 +5,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.state.Stores;
+import io.streamwright.kstream.Joined;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
@@ -166,6 +168,42 @@ class EventTimeTest {
         pipe("expired", NOW_MS);
 
         assertThat(topic("late").readValuesToList()).containsExactly("expired");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recordOlderThanTheHistoryOfAJoinedTable_isWrittenToItsTopic(boolean hasGrace) {
+        var builder = new StreamsBuilder();
+        KTable<String, String> prices = builder.table(
+                "prices", Materialized.as(Stores.inMemoryVersionedKeyValueStore("prices", ofSeconds(10))));
+        builder.<String, String>stream("in")
+                .join(
+                        prices.filter((key, price) -> !price.equals("hidden")),
+                        String::concat,
+                        Joined.<String, String, String>as("priced").withGracePeriod(hasGrace ? ofSeconds(1) : null))
+                .to("out");
+        start(builder, Map.of("in", 1, "prices", 1), "late.records.topic", "late");
+        var table = driver.createInputTopic("prices", new StringSerializer(), new StringSerializer());
+        var orders = driver.createInputTopic("in", new StringSerializer(), new StringSerializer());
+        table.pipeInput("unchanged", "=1", NOW_MS);
+        table.pipeInput("filtered", "hidden", NOW_MS);
+        table.pipeInput("changed", "=2", NOW_MS);
+        table.pipeInput("changed", "=3", NOW_MS + 60_000);
+
+        orders.pipeInput("unchanged", "a", NOW_MS + 1);
+        orders.pipeInput("changed", "b", NOW_MS + 2);
+        orders.pipeInput("filtered", "c", NOW_MS + 3);
+        orders.pipeInput("unknown", "d", NOW_MS + 55_000);
+        orders.pipeInput("unknown", "e", NOW_MS + 60_000);
+
+        assertThat(finals()).containsExactly("a=1");
+        assertThat(topic("late").readRecordsToList()).singleElement().satisfies(deadLetter -> {
+            assertThat(deadLetter.value()).isEqualTo(hasGrace ? null : "b");
+            assertThat(deadLetter.timestamp()).isEqualTo(NOW_MS + 2);
+            assertThat(deadLetter.headers().lastHeader("__streams.errors.offset").value())
+                    .asString(UTF_8)
+                    .isEqualTo("1");
+        });
     }
 
     @Test

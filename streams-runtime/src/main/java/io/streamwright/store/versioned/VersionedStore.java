@@ -94,6 +94,11 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         return new VersionRow<>(binding.serdes(), keyBytes, version, validTo);
     }
 
+    @Override
+    public boolean isBeforeHistory(long timestamp) {
+        return !versions(binding()).takes(timestamp);
+    }
+
     private Versions versions(Binding<K, V> binding) {
         return new Versions(binding.bytes(), supplier);
     }

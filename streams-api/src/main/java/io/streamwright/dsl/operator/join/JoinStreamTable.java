@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.join;
 
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.Origins;
 import io.streamwright.kstream.ValueJoinerWithKey;
@@ -91,7 +92,9 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
         Record<K, V> complete = record.withValue(value);
         GracePeriod.Waiting<K, V> waits = waiting;
         if (waits == null || key == null || waits.isOver(record.timestamp())) {
-            join(complete, context().recordMetadata());
+            if (!join(complete, context().recordMetadata())) {
+                reportLate(complete);
+            }
             return;
         }
         waits.add(complete, context().recordMetadata());
@@ -101,20 +104,31 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
     private void joinDue() {
         GracePeriod.Waiting<K, V> waits = Objects.requireNonNull(waiting);
         for (Waited<K, V> due = waits.next(); due != null; due = waits.mayContinue() ? waits.next() : null) {
-            join(due.record(), due.origin());
+            Record<K, V> record = due.record();
+            if (!join(record, due.origin()) && context() instanceof OperatorNotes notes) {
+                notes.withOrigin(due.origin(), record.timestamp(), () -> reportLate(record));
+            }
         }
     }
 
-    private void join(Record<K, V> record, Optional<RecordMetadata> origin) {
+    /** Returns false if the record found no row because it is older than the history of a versioned table. */
+    private boolean join(Record<K, V> record, Optional<RecordMetadata> origin) {
+        TableLookup.Rows<K, VTable> opened = Objects.requireNonNull(rows, "rows of a joined table");
         K key = record.key();
-        VTable row = key == null ? null : ValueAndTimestamp.getValueOrNull(found(key, record.timestamp()));
+        VTable row = key == null ? null : ValueAndTimestamp.getValueOrNull(opened.findAsOf(key, record.timestamp()));
+        boolean isOnTime = row != null || key == null || !opened.hasExpired(key, record.timestamp());
         if (row != null || keepsUnmatched) {
             Origins.forward(context(), record.withValue(joiner.apply(key, record.value(), row)), origin);
         }
+        return isOnTime;
     }
 
-    private @Nullable ValueAndTimestamp<VTable> found(K key, long asOfMs) {
-        return Objects.requireNonNull(rows, "rows of a joined table").findAsOf(key, asOfMs);
+    private void reportLate(Record<K, V> record) {
+        DroppedRecords.late(
+                logger,
+                context(),
+                "timestamp " + record.timestamp() + " is older than the history retention of versioned store "
+                        + table.rowStore());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.join;
 
+import io.streamwright.topology.TableStore;
 import io.streamwright.dsl.operator.RowOperation;
 import io.streamwright.dsl.operator.StoredTable;
 import io.streamwright.dsl.operator.TableStores;
@@ -50,6 +51,11 @@ public final class TableLookup<K extends @Nullable Object, V> {
          */
         default @Nullable ValueAndTimestamp<V> findAsOf(K key, long asOfMs) {
             return find(key);
+        }
+
+        /** Returns whether a versioned table can no longer tell which row {@code key} had at {@code asOfMs}. */
+        default boolean hasExpired(K key, long asOfMs) {
+            return false;
         }
 
         /** Releases resources; called once. */
@@ -207,6 +213,13 @@ public final class TableLookup<K extends @Nullable Object, V> {
                     : StoredTable.alive(
                             store, key, Math.max(asOfMs, context.currentStreamTimeMs()), timeToLiveMs.getAsLong());
         }
+
+        @Override
+        public boolean hasExpired(K key, long asOfMs) {
+            return store instanceof TableStore<?, ?> table
+                    && table.isBeforeHistory(asOfMs)
+                    && findAsOf(key, asOfMs) == null;
+        }
     }
 
     /** Rows computed from those of a parent table. */
@@ -220,6 +233,11 @@ public final class TableLookup<K extends @Nullable Object, V> {
         @Override
         public @Nullable ValueAndTimestamp<VOut> findAsOf(K key, long asOfMs) {
             return operation.of(key, rows.findAsOf(key, asOfMs));
+        }
+
+        @Override
+        public boolean hasExpired(K key, long asOfMs) {
+            return rows.hasExpired(key, asOfMs);
         }
 
         @Override
