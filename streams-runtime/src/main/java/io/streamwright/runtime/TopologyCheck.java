@@ -37,8 +37,8 @@ final class TopologyCheck {
     /**
      * Checks a topology against its configuration.
      *
-     * @throws TopologyException if it has no source, reads its own late records, or lacks serdes; lists every node
-     *     without one
+     * @throws TopologyException if the topology has no source, reads {@code late.records.topic}, or has nodes without
+     *     a serde, all of which the message names
      */
     static void check(Blueprint blueprint, RuntimeSettings settings) {
         if (blueprint.subTopologies().isEmpty() && blueprint.globals().isEmpty()) {

@@ -46,8 +46,8 @@ final class InputWatermark {
     private boolean neverWritten;
 
     /**
-     * How far below the newest record results can be that operators upstream still hold back. A record shows only that
-     * time has advanced to this much before its timestamp.
+     * The delay of results that upstream operators hold back, such as the unmatched results of a left join. After a
+     * record with timestamp t, results can still arrive from {@code t - heldBackMs} on.
      */
     private long heldBackMs;
 
@@ -167,8 +167,8 @@ final class InputWatermark {
     }
 
     /**
-     * Returns whether the watermark has reached the timestamps of all records that this task has processed, or that
-     * upstream tasks had written when their progress was last read, as far as the results that those hold back allow.
+     * Returns whether the watermark cannot advance further without new input. It has then reached every record that
+     * this task has processed or upstream tasks have reported, minus {@link #heldBackMs}.
      */
     boolean isSettled() {
         return pending.isEmpty()

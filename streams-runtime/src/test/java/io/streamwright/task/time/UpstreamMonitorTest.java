@@ -3,6 +3,13 @@ package io.streamwright.task.time;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.task.input.TaskTime;
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.LogRecord;
+import java.util.stream.IntStream;
+import java.util.Collections;
 import com.google.common.collect.Maps;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsBuilder;
@@ -51,6 +58,8 @@ class UpstreamMonitorTest implements Clock {
     private List<TaskSpec> tasks;
     private UpstreamMonitor monitor;
     private RuntimeException failure;
+    private long commitIntervalMs = 100;
+    private int samples;
     private long nowMs;
 
     @BeforeEach
@@ -75,7 +84,7 @@ class UpstreamMonitorTest implements Clock {
                 topology,
                 () -> tasks,
                 "app",
-                new TimeSettings(true, IDLE_MS, -1, -1, null, 100),
+                new TimeSettings(true, IDLE_MS, -1, -1, null, commitIntervalMs),
                 topics(),
                 this,
                 Runnable::run);
@@ -176,6 +185,52 @@ class UpstreamMonitorTest implements Clock {
         assertThat(monitor.latest(nowMs, true)).as("for another task").isNotSameAs(second);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false, 2", "true, false, 10", "false, true, 10"})
+    void task_asksForFrequentSamples_onlyIfResultsWaitForThem(boolean suppresses, boolean punctuates, int perSecond) {
+        monitor(suppresses);
+        EventTime time = downstreamTime(new TaskTime());
+
+        for (; nowMs < 1_000; nowMs += EventTime.POLL_INTERVAL_MS) {
+            time.poll(nowMs, punctuates);
+        }
+
+        assertThat(samples).isEqualTo(perSecond);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, 1, true", "false, 0, 1, false", "true, 1, 1, false", "true, 0, 2, false"})
+    void recordAheadOfTheWatermark_countsAsInOrder_unlessABacklogMayFollow(
+            boolean isSampled, int queuedBehind, int tasksWithInput, boolean isInOrder) {
+        var taskTime = new TaskTime();
+        EventTime time = downstreamTime(taskTime);
+        IntStream.range(0, tasksWithInput).forEach(partition -> endOffsets.put(source(partition), 1L));
+        var next = new LogRecord(0, 300, null, null, LogRecord.NO_HEADERS);
+        queue.add(new FetchedRecords(SHUFFLED, Collections.nCopies(queuedBehind, next), queuedBehind), Long.MAX_VALUE);
+        if (isSampled) {
+            time.poll(nowMs, false);
+        }
+
+        time.onRecord(900);
+
+        assertThat(taskTime.inOrderTime()).isEqualTo(isInOrder ? 900 : TaskTime.UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, true", "30000, false"})
+    void status_namesATaskAsLagging_onlyAfterTwoOfItsCommitIntervals(long intervalMs, boolean isNamed) {
+        commitIntervalMs = intervalMs;
+        monitor(true);
+        EventTime time = downstreamTime(new TaskTime());
+        time.poll(nowMs, false);
+
+        endOffsets.put(source(1), 1L);
+        nowMs += 10_000;
+        time.poll(nowMs, false);
+
+        assertThat(time.status().laggingWriter().isPresent()).isEqualTo(isNamed);
+    }
+
     @Test
     void mergedSource_holdsTimeBackUntilItIsIdle_butNeverThrottlesItsOwnTask() {
         var slow = new TopicPartition("slow", 0);
@@ -247,6 +302,22 @@ class UpstreamMonitorTest implements Clock {
         assertThatThrownBy(() -> watermarkAfter(IDLE_MS)).hasCause(failure);
     }
 
+    private EventTime downstreamTime(TaskTime taskTime) {
+        TaskSpec reader = tasks.get(tasks.size() - 1);
+        SubTopology subTopology = topology.subTopologies().get(1);
+        queue.reset(0, TaskTime.UNKNOWN);
+        var time = new EventTime(
+                reader.id(),
+                subTopology,
+                reader.inputs(),
+                List.of(queue),
+                taskTime,
+                new OperatorClocks(subTopology),
+                monitor);
+        time.rewind(new SavedTimes());
+        return time;
+    }
+
     private long watermarkAfter(long elapsedMs) {
         nowMs += elapsedMs;
         watermark.update(monitor.latest(nowMs, true));
@@ -286,7 +357,10 @@ class UpstreamMonitorTest implements Clock {
                 throw failure;
             }
             return switch (method.getName()) {
-                case "lastCommittedOffsets" -> committed;
+                case "lastCommittedOffsets" -> {
+                    samples++;
+                    yield committed;
+                }
                 case "startOffsets" -> Maps.toMap((Collection<?>) arguments[0], partition -> 0L);
                 case "endOffsets" ->
                     Maps.toMap((Collection<?>) arguments[0], partition -> endOffsets.getOrDefault(partition, 0L));

@@ -52,7 +52,7 @@ final class FrameChannel implements Closeable {
             throw failure;
         }
         try {
-            // Before another thread can close the selector: during a registration, the JDK fails that with an NPE.
+            // Register before other threads see this object: Selector.close() throws an NPE if it races with register().
             this.key = channel.register(selector, 0);
         } catch (IOException failure) {
             close();
