@@ -3,6 +3,8 @@ package io.streamwright.runtime;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.kstream.Grouped;
+import java.util.function.IntUnaryOperator;
 import io.streamwright.log.KeyPartitioner;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -121,9 +123,36 @@ class WatermarkIdleTest {
                     runUntil(app, () -> app.nowMs() >= nextMs);
                 }
             }
-            write(0, "last", Integer.MAX_VALUE);
+            write(0, "last", 10_000);
 
             runUntil(app, () -> orders.counted() == ROUNDS * PARTITIONS);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void timestampInMicroseconds_ruinsOnlyThePartitionThatGetsIt(Route route) {
+        var builder = new StreamsBuilder();
+        countByHour(routed(route, builder.stream(orders.in()), builder));
+        try (ManualCommitApp app = start(builder)) {
+            orders.write(0, 30);
+            harness.write(
+                    orders.in(),
+                    List.of(new ProducerRecord<>(orders.in(), null, Orders.START_MS * 1_000, "absurd", "customer-0")));
+            runUntil(app, () -> app.nowMs() >= 3 * IDLE_MS);
+
+            orders.write(30, 61);
+
+            runUntil(app, () -> app.nowMs() >= 5 * IDLE_MS);
+            int partitions = harness.log().topics().describe("app-customers-repartition").orElseThrow().partitions();
+            IntUnaryOperator partitionOf =
+                    minute -> KeyPartitioner.partition(("customer-" + minute % 7).getBytes(UTF_8), partitions);
+            long elsewhere = IntStream.range(30, 60)
+                    .filter(minute -> partitionOf.applyAsInt(minute) != partitionOf.applyAsInt(0))
+                    .count();
+            assertThat(elsewhere).isPositive();
+            assertThat(orders.counted()).isEqualTo(30 + elsewhere);
+            assertThat(app.stepped().tasks()).allMatch(task -> task.status().settled());
         }
     }
 
@@ -158,7 +187,7 @@ class WatermarkIdleTest {
 
     private void countByHour(KStream<String, String> customersByOrder) {
         customersByOrder
-                .groupBy((order, customer) -> customer)
+                .groupBy((order, customer) -> customer, Grouped.as("customers"))
                 .windowedBy(TimeWindows.ofSizeWithNoGrace(Orders.HOUR))
                 .count()
                 .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))

@@ -1,5 +1,7 @@
 package io.streamwright.task.time;
 
+import static io.streamwright.task.time.UpstreamSample.leadingMs;
+
 import com.google.common.math.LongMath;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
@@ -92,11 +94,9 @@ final class InputWatermark {
         if (writers == null || !sample.endOffsets().containsKey(queue.partition())) {
             return; // the sample is older than this task
         }
-        long fastestMs =
-                writers.stream().mapToLong(WriterState::watermarkMs).max().orElseThrow();
-        long maxTimestamp =
-                writers.stream().mapToLong(WriterState::maxTimestamp).max().orElseThrow();
-        writtenMs = Math.min(fastestMs, maxTimestamp);
+        long leadingMs = leadingMs(writers, WriterState::watermarkMs, sample.wallClockMs());
+        long maxTimestamp = leadingMs(writers, WriterState::maxTimestamp, sample.wallClockMs());
+        writtenMs = Math.min(leadingMs, maxTimestamp);
         neverWritten = writers.stream()
                 .allMatch(writer -> writer.limitMs() == SavedTimes.NONE
                         && writer.maxTimestamp() == SavedTimes.NONE
@@ -104,11 +104,13 @@ final class InputWatermark {
         heldBackMs = writers.stream().mapToLong(WriterState::heldBackMs).max().orElseThrow();
         // The writers' watermarks may still wait for idle tasks further upstream. Their timestamps do not, so the idle
         // times of successive repartitions run together instead of adding up.
-        noteFrontier(sample.timeMs(), Math.max(fastestMs, LongMath.saturatedSubtract(maxTimestamp, heldBackMs)));
+        noteFrontier(sample.timeMs(), Math.max(leadingMs, LongMath.saturatedSubtract(maxTimestamp, heldBackMs)));
 
         Mark last = pending.isEmpty() ? applied : pending.getLast();
         long[] limitsMs = new long[queues.size()];
-        Arrays.setAll(limitsMs, input -> Math.max(last.limitsMs[input], slowestMs(writers, input)));
+        long newestInputMs = leadingMs(writers, WriterState::inputTimeMs, sample.wallClockMs());
+        Arrays.setAll(limitsMs, input -> Math.max(last.limitsMs[input], slowestMs(writers, newestInputMs, input)));
+        long fastestMs = writers.stream().mapToLong(WriterState::watermarkMs).max().orElseThrow();
         long floorMs = Math.max(last.floorMs, Math.min(limitsMs[index], fastestMs));
         if (floorMs > last.floorMs || !Arrays.equals(limitsMs, last.limitsMs)) {
             if (pending.size() == MAX_ENTRIES) {
@@ -140,15 +142,13 @@ final class InputWatermark {
         return LongMath.saturatedSubtract(queues.get(input).partitionTime(), input == index ? heldBackMs : 0);
     }
 
-    private long slowestMs(List<WriterState> writers, int input) {
-        long newestInputMs =
-                writers.stream().mapToLong(WriterState::inputTimeMs).max().orElseThrow();
+    private long slowestMs(List<WriterState> writers, long newestInputMs, int input) {
         long slowestMs = Long.MAX_VALUE;
         for (WriterState writer : writers) {
             Map.Entry<Long, long[]> idle = frontiers.floorEntry(writer.idleAtMs());
             // A writer that filters or buffers its input is silent, but stays as far behind as that input is.
             long behindMs =
-                    writer.hasRecentInput() ? LongMath.saturatedSubtract(newestInputMs, writer.inputTimeMs()) : 0;
+                    writer.hasRecentInput() && writer.inputTimeMs() < newestInputMs ? newestInputMs - writer.inputTimeMs() : 0;
             slowestMs = Math.min(
                     slowestMs,
                     idle == null ? writer.limitMs() : Math.max(writer.limitMs(), idle.getValue()[input] - behindMs));

@@ -181,7 +181,7 @@ public final class UpstreamMonitor {
             List<WriterState> sources = new ArrayList<>();
             for (WatermarkLayout.Writer writer : current.writers(topic)) {
                 WriterTracker tracker = tracker(writer);
-                WriterState state = tracker.update(timeMs, positions, endOffsets, writers);
+                WriterState state = tracker.update(timeMs, wallClockMs, positions, endOffsets, writers);
                 states.add(state);
                 sources.addAll(
                         tracker.updateMergedSources(timeMs, state, positions, endOffsets, current.trackedTopics()));
@@ -222,7 +222,7 @@ public final class UpstreamMonitor {
                 .min()
                 .orElse(Long.MAX_VALUE);
         return current.writers(topic).stream()
-                .filter(writer -> tracker(writer).recordsAheadOf(slowestMs) > MAX_RECORDS_AHEAD / states.size()
+                .filter(writer -> tracker(writer).recordsAheadOf(slowestMs, clock.nowMs()) > MAX_RECORDS_AHEAD / states.size()
                         || backlog > MAX_BACKLOG)
                 .filter(current::mayThrottle)
                 .map(WatermarkLayout.Writer::task)

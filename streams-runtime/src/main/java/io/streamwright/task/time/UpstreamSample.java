@@ -1,5 +1,7 @@
 package io.streamwright.task.time;
 
+import io.streamwright.task.input.SavedTimes;
+import java.util.function.ToLongFunction;
 import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
 import java.util.List;
@@ -35,6 +37,18 @@ record UpstreamSample(
 
     long endOffset(TopicPartition partition) {
         return endOffsets.getOrDefault(partition, Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns the highest of the writers' times that other writers and partitions should follow; -1 if there is none. It
+     * ignores implausible times, so that one absurd timestamp affects only the partition that gets the record.
+     */
+    static long leadingMs(List<WriterState> writers, ToLongFunction<WriterState> time, long wallClockMs) {
+        return writers.stream()
+                .mapToLong(time)
+                .filter(timeMs -> FutureTimestamps.isPlausible(timeMs, wallClockMs))
+                .max()
+                .orElse(SavedTimes.NONE);
     }
 
     /** Returns the number of tasks that write a repartition topic and have not committed all of their input. */

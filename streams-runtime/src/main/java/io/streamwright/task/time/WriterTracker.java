@@ -59,12 +59,14 @@ final class WriterTracker {
     /**
      * Returns the upstream task's event-time progress and idleness, updated from newly read offsets.
      *
+     * @param nowMs the monotonic time of the reading
      * @param positions the committed offset of each partition, or its start offset if none is committed
      * @param upstream by repartition topic, the states of the tasks that write this task's inputs, computed from the
      *     same offsets
      */
     WriterState update(
             long nowMs,
+            long wallClockMs,
             Map<TopicPartition, OffsetAndMetadata> positions,
             Map<TopicPartition, Long> endOffsets,
             Map<String, List<WriterState>> upstream) {
@@ -90,7 +92,7 @@ final class WriterTracker {
             lastOffsetSum = offsetSum;
             lastInputMs = nowMs;
         }
-        pursue(newTarget(nowMs, endOffsets, upstream), positions);
+        pursue(newTarget(nowMs, wallClockMs, endOffsets, upstream), positions);
         long idleAtMs = WriterState.idleAtMs(caughtUpAtMs, quietSinceMs, idleMs);
         ToLongFunction<TopicPartition> lag = input -> Math.max(
                 0,
@@ -123,15 +125,15 @@ final class WriterTracker {
     }
 
     private Target newTarget(
-            long nowMs, Map<TopicPartition, Long> endOffsets, Map<String, List<WriterState>> upstream) {
+            long nowMs, long wallClockMs, Map<TopicPartition, Long> endOffsets, Map<String, List<WriterState>> upstream) {
         long sourcesAtMs = nowMs;
         long watermarkMs = Long.MAX_VALUE;
         for (TopicPartition input : writer.inputs()) {
             List<WriterState> states = upstream.getOrDefault(input.topic(), List.of());
             sourcesAtMs = states.stream().mapToLong(WriterState::caughtUpAtMs).reduce(sourcesAtMs, Math::min);
-            watermarkMs = Math.min(
-                    watermarkMs,
-                    states.stream().mapToLong(WriterState::watermarkMs).max().orElse(Long.MAX_VALUE));
+            if (!states.isEmpty()) {
+                watermarkMs = Math.min(watermarkMs, UpstreamSample.leadingMs(states, WriterState::watermarkMs, wallClockMs));
+            }
         }
         return new Target(sourcesAtMs, endOffsets, watermarkMs);
     }
@@ -197,7 +199,10 @@ final class WriterTracker {
      * Returns about how many records the upstream task has committed since its output reached the event time {@code
      * timeMs}. It also records the current count, so call it once after each {@code update}.
      */
-    long recordsAheadOf(long timeMs) {
+    long recordsAheadOf(long timeMs, long wallClockMs) {
+        if (!FutureTimestamps.isPlausible(progress.watermarkMs(), wallClockMs)) {
+            return 0; // the other writers would never catch up, and the task would pause for good
+        }
         if (recordsByWatermark.size() == MAX_HISTORY) {
             recordsByWatermark.pollLastEntry();
         }

@@ -291,6 +291,16 @@ class UpstreamMonitorTest implements Clock {
     }
 
     @Test
+    void writerWithAnAbsurdTimestamp_isNotThrottled() {
+        endOffsets.put(source(1), 1L);
+        watermarkAfter(0);
+        commit(0, 150_000, 1_800_000_000_000_000L);
+        watermarkAfter(IDLE_MS);
+
+        assertThat(monitor.latest(nowMs, true).throttled()).isEmpty();
+    }
+
+    @Test
     void failedSample_holdsTimeIfRetriable_andOtherwiseFailsTheTask() {
         commit(0, 1, 900);
         watermarkAfter(0);
