@@ -1,10 +1,10 @@
 package io.streamwright.topology;
 
-import io.streamwright.processor.api.RecordMetadata;
-import java.util.Optional;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
+import io.streamwright.processor.api.RecordMetadata;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
 /**

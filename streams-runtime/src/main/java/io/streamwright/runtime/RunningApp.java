@@ -112,7 +112,16 @@ final class RunningApp {
 
         var sampler = new BlockingCalls(threadName("watermarks"));
         cleanup.add(sampler::close);
-        this.engine = new Engine(services, definitions, log, topics, layout::current, membership, settings.task().time(), sampler, cleanup);
+        this.engine = new Engine(
+                services,
+                definitions,
+                log,
+                topics,
+                layout::current,
+                membership,
+                settings.task().time(),
+                sampler,
+                cleanup);
         this.standbys = new Standbys(
                 threadName("standby"),
                 log,

@@ -1,6 +1,5 @@
 package io.streamwright.runtime;
 
-import io.streamwright.task.time.TimeSettings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
 import io.streamwright.Topology;
@@ -20,6 +19,7 @@ import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.task.Task;
+import io.streamwright.task.time.TimeSettings;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
@@ -140,7 +140,8 @@ public final class SteppedApp {
                     new LocalTasks(),
                     new RestoreReports(clock));
             var definitions = new TaskDefinitions(services, log.topics());
-            boolean partitioned = layout.tasks().stream().anyMatch(task -> task.id().partition() > 0);
+            boolean partitioned =
+                    layout.tasks().stream().anyMatch(task -> task.id().partition() > 0);
             TimeSettings time = settings.task().time().forDriver(partitioned, idleMs);
             var engine = new Engine(services, definitions, log, topics, () -> layout, membership, time, null, cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));

@@ -125,14 +125,18 @@ final class WriterTracker {
     }
 
     private Target newTarget(
-            long nowMs, long wallClockMs, Map<TopicPartition, Long> endOffsets, Map<String, List<WriterState>> upstream) {
+            long nowMs,
+            long wallClockMs,
+            Map<TopicPartition, Long> endOffsets,
+            Map<String, List<WriterState>> upstream) {
         long sourcesAtMs = nowMs;
         long watermarkMs = Long.MAX_VALUE;
         for (TopicPartition input : writer.inputs()) {
             List<WriterState> states = upstream.getOrDefault(input.topic(), List.of());
             sourcesAtMs = states.stream().mapToLong(WriterState::caughtUpAtMs).reduce(sourcesAtMs, Math::min);
             if (!states.isEmpty()) {
-                watermarkMs = Math.min(watermarkMs, UpstreamSample.leadingMs(states, WriterState::watermarkMs, wallClockMs));
+                watermarkMs =
+                        Math.min(watermarkMs, UpstreamSample.leadingMs(states, WriterState::watermarkMs, wallClockMs));
             }
         }
         return new Target(sourcesAtMs, endOffsets, watermarkMs);

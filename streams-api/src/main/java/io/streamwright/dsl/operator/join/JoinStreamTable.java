@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator.join;
 
-import io.streamwright.topology.OperatorNotes;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.Origins;
 import io.streamwright.kstream.ValueJoinerWithKey;
@@ -11,6 +10,7 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RecordBuffer.Waited;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator.join;
 
-import io.streamwright.topology.TableStore;
 import io.streamwright.dsl.operator.RowOperation;
 import io.streamwright.dsl.operator.StoredTable;
 import io.streamwright.dsl.operator.TableStores;
@@ -11,6 +10,7 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.TableStore;
 import io.streamwright.topology.TimeOrderedBuffer;
 import java.util.LinkedHashSet;
 import java.util.OptionalLong;

@@ -52,7 +52,8 @@ final class FrameChannel implements Closeable {
             throw failure;
         }
         try {
-            // Register before other threads see this object: Selector.close() throws an NPE if it races with register().
+            // Register before other threads see this object: Selector.close() throws an NPE if it races with
+            // register().
             this.key = channel.register(selector, 0);
         } catch (IOException failure) {
             close();
