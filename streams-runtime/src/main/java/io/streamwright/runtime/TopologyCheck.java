@@ -47,7 +47,8 @@ final class TopologyCheck {
                             + " or Topology.addSource");
         }
         loops(blueprint).forEach(LOG::warn);
-        refuseReadingLateRecords(blueprint, settings.task().time().lateRecordsTopic());
+        refuseReadingLateRecords(
+                blueprint, settings.applicationId(), settings.task().time().lateRecordsTopic());
         Serde<?> keySerde = settings.keySerde().get();
         Serde<?> valueSerde = settings.valueSerde().get();
         List<String> missing = new ArrayList<>();
@@ -87,20 +88,35 @@ final class TopologyCheck {
         }
     }
 
-    private static void refuseReadingLateRecords(Blueprint blueprint, @Nullable String lateTopic) {
+    private static void refuseReadingLateRecords(
+            Blueprint blueprint, String applicationId, @Nullable String lateTopic) {
         if (lateTopic == null) {
             return;
         }
-        for (SubTopology part : blueprint.subTopologies()) {
+        for (SubTopology part : Iterables.concat(blueprint.subTopologies(), blueprint.globals())) {
             for (TopologyNode node : part.nodes()) {
-                if (node instanceof SourceNode source && reads(source, TopicRef.external(lateTopic))) {
-                    throw new TopologyException(
-                            StreamsConfig.LATE_RECORDS_TOPIC_CONFIG + "=" + lateTopic
-                                    + " is also read by " + part.label(source.name())
-                                    + ", so a late record could loop forever: name a topic that this application does not read");
+                if (node instanceof SourceNode source
+                        && (reads(source, TopicRef.external(lateTopic))
+                                || source.topics().stream()
+                                        .anyMatch(topic ->
+                                                topic.resolve(applicationId).equals(lateTopic)))) {
+                    throw readsLateRecords(lateTopic, part.label(source.name()));
                 }
             }
         }
+        for (StoreNode store : blueprint.stores().values()) {
+            if (store.changelog()
+                    .filter(topic -> topic.resolve(applicationId).equals(lateTopic))
+                    .isPresent()) {
+                throw readsLateRecords(lateTopic, "store " + store.name());
+            }
+        }
+    }
+
+    private static TopologyException readsLateRecords(String lateTopic, String reader) {
+        return new TopologyException(
+                StreamsConfig.LATE_RECORDS_TOPIC_CONFIG + "=" + lateTopic + " is also read by " + reader
+                        + ", which would take late records for its own data: name a topic that this application does not read");
     }
 
     /**

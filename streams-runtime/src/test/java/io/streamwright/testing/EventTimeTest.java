@@ -5,13 +5,13 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.state.Stores;
-import io.streamwright.kstream.Joined;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.JoinWindows;
+import io.streamwright.kstream.Joined;
+import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
@@ -19,6 +19,7 @@ import io.streamwright.kstream.Named;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.Stores;
 import io.streamwright.task.time.FutureTimestamps;
 import java.time.Duration;
 import java.time.Instant;
@@ -200,17 +201,21 @@ class EventTimeTest {
         assertThat(topic("late").readRecordsToList()).singleElement().satisfies(deadLetter -> {
             assertThat(deadLetter.value()).isEqualTo(hasGrace ? null : "b");
             assertThat(deadLetter.timestamp()).isEqualTo(NOW_MS + 2);
-            assertThat(deadLetter.headers().lastHeader("__streams.errors.offset").value())
+            assertThat(deadLetter
+                            .headers()
+                            .lastHeader("__streams.errors.offset")
+                            .value())
                     .asString(UTF_8)
                     .isEqualTo("1");
         });
     }
 
-    @Test
-    void lateRecordsTopicThatIsAnInput_isRefused() {
+    @ParameterizedTest
+    @ValueSource(strings = {"in", "app-counts-repartition", "app-counts-changelog"})
+    void lateRecordsTopicThatTheApplicationReads_isRefused(String topic) {
         start(1);
-        assertThatThrownBy(() -> start(1, "late.records.topic", "in"))
-                .hasMessageContainingAll("late.records.topic=in", "does not read");
+        assertThatThrownBy(() -> start(1, "late.records.topic", topic))
+                .hasMessageContainingAll("late.records.topic=" + topic, "does not read");
     }
 
     @Test
@@ -321,15 +326,17 @@ class EventTimeTest {
 
     private void start(int partitions, String... more) {
         var builder = new StreamsBuilder();
-        builder.<String, String>stream("in")
-                .groupBy((key, value) -> value)
-                .windowedBy(TimeWindows.ofSizeWithNoGrace(ofSeconds(60)))
-                .count(Named.as("count"))
+        countByMinute(builder.<String, String>stream("in").groupBy((key, value) -> value));
+        start(builder, Map.of("in", partitions), more);
+    }
+
+    private static void countByMinute(KGroupedStream<String, String> groups) {
+        groups.windowedBy(TimeWindows.ofSizeWithNoGrace(ofSeconds(60)))
+                .count(Named.as("count"), Materialized.as("counts"))
                 .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
                 .toStream()
                 .map((window, count) -> KeyValue.pair("", window.key() + "=" + count))
                 .to("out");
-        start(builder, Map.of("in", partitions), more);
     }
 
     private void start(StreamsBuilder builder, Map<String, Integer> partitions, String... more) {
