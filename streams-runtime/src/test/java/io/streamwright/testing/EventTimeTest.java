@@ -324,6 +324,24 @@ class EventTimeTest {
                 .isEqualTo(emitted.get());
     }
 
+    @Test
+    void idleAdvance_doesNotContinueFromAFilteredTimestampInMicroseconds() {
+        var builder = new StreamsBuilder();
+        countByMinute(builder.<String, String>stream("in")
+                .filter((key, value) -> !value.equals("absurd"))
+                .groupByKey());
+        start(builder, Map.of("in", 1), "source.idle.advance.ms", "5000");
+        pipe("a", NOW_MS);
+        driver.advanceWallClockTime(ofSeconds(6));
+        pipe("absurd", NOW_MS * 1_000);
+        driver.advanceWallClockTime(ofSeconds(6));
+        pipe("a", NOW_MS + 12_000);
+
+        driver.advanceWallClockTime(ofSeconds(70));
+
+        assertThat(finals()).containsExactly("key=2");
+    }
+
     private void start(int partitions, String... more) {
         var builder = new StreamsBuilder();
         countByMinute(builder.<String, String>stream("in").groupBy((key, value) -> value));

@@ -21,6 +21,7 @@ final class IdleAdvance {
     private final long delayMs;
     private final String key;
 
+    private long wallClockMs = UpstreamSample.NEVER;
     private long idleAtOffset = -1;
     private long idleSinceMs;
     private long baseMs;
@@ -37,12 +38,13 @@ final class IdleAdvance {
     }
 
     void update(UpstreamSample sample) {
+        wallClockMs = sample.wallClockMs();
         if (queue.consumedOffset() < sample.endOffset(queue.partition())) {
             idleAtOffset = -1;
         } else if (!isIdle()) {
             idleAtOffset = queue.consumedOffset();
             idleSinceMs = sample.wallClockMs();
-            baseMs = Math.max(pendingMs, queue.partitionTime());
+            baseMs = Math.max(pendingMs, partitionTimeMs());
         } else if (baseMs != SavedTimes.NONE
                 && sample.wallClockMs() - idleSinceMs > delayMs
                 && sample.wallClockMs() / STEP_MS != lastStep) {
@@ -50,6 +52,13 @@ final class IdleAdvance {
             pendingMs =
                     Math.max(pendingMs, LongMath.saturatedAdd(baseMs, sample.wallClockMs() - idleSinceMs - delayMs));
         }
+    }
+
+    /** Ignores an absurd timestamp, which does no harm as long as the topology filters its record out. */
+    private long partitionTimeMs() {
+        return FutureTimestamps.isPlausible(queue.partitionTime(), wallClockMs)
+                ? queue.partitionTime()
+                : SavedTimes.NONE;
     }
 
     private boolean isIdle() {
@@ -69,12 +78,12 @@ final class IdleAdvance {
      * {@link Long#MAX_VALUE} if it is idle and never had a record.
      */
     long floorMs() {
-        long timeMs = Math.max(appliedMs, queue.partitionTime());
+        long timeMs = Math.max(appliedMs, partitionTimeMs());
         return timeMs == SavedTimes.NONE && isIdle() ? Long.MAX_VALUE : timeMs;
     }
 
     void save(SavedTimes saved) {
-        if (appliedMs > queue.partitionTime()) {
+        if (appliedMs > partitionTimeMs()) {
             saved.put(key, appliedMs);
         }
     }
