@@ -3,35 +3,36 @@ package io.streamwright.runtime;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.kstream.Grouped;
-import java.util.function.IntUnaryOperator;
-import io.streamwright.log.KeyPartitioner;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.Arguments;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import java.util.SplittableRandom;
-import java.util.List;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.KeyPartitioner;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.FixedKeyRecord;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** When upstream tasks count as idle, by a manual clock. More seeds: {@code -Dwatermark.seeds=N}. */
 class WatermarkIdleTest {
@@ -101,6 +102,23 @@ class WatermarkIdleTest {
         }
     }
 
+    @Test
+    void joinWithAnIdleSide_emitsUnmatchedResultsInPartitionsWithoutNewRecords() {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream(orders.in())
+                .repartition()
+                .leftJoin(
+                        builder.<String, String>stream("empty").repartition(),
+                        (customer, none) -> 1L,
+                        JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofMinutes(30)))
+                .to(orders.out(), Produced.valueSerde(Serdes.Long()));
+        orders.write(0, 20);
+        orders.write(100, 101);
+        try (ManualCommitApp app = start(builder)) {
+            assertThat(runUntil(app, () -> orders.counted() == 20)).isBetween(IDLE_MS, IDLE_MS + COMMITS_MS);
+        }
+    }
+
     static Stream<Arguments> seeds() {
         return IntStream.range(0, Integer.getInteger("watermark.seeds", Route.values().length))
                 .mapToObj(seed -> Arguments.of(seed, Route.values()[seed % Route.values().length]));
@@ -144,7 +162,11 @@ class WatermarkIdleTest {
             orders.write(30, 61);
 
             runUntil(app, () -> app.nowMs() >= 5 * IDLE_MS);
-            int partitions = harness.log().topics().describe("app-customers-repartition").orElseThrow().partitions();
+            int partitions = harness.log()
+                    .topics()
+                    .describe("app-customers-repartition")
+                    .orElseThrow()
+                    .partitions();
             IntUnaryOperator partitionOf =
                     minute -> KeyPartitioner.partition(("customer-" + minute % 7).getBytes(UTF_8), partitions);
             long elsewhere = IntStream.range(30, 60)
@@ -153,6 +175,23 @@ class WatermarkIdleTest {
             assertThat(elsewhere).isPositive();
             assertThat(orders.counted()).isEqualTo(30 + elsewhere);
             assertThat(app.stepped().tasks()).allMatch(task -> task.status().settled());
+        }
+    }
+
+    @Test
+    void filteredRecordFromTheFuture_doesNotMakeSilentTasksLookBehind() {
+        var builder = new StreamsBuilder();
+        countByHour(builder.<String, String>stream(orders.in()).filterNot((key, order) -> order.equals("dropped")));
+        try (ManualCommitApp app = start(builder)) {
+            write(0, "dropped", 10_000);
+            for (int minute = 0; minute < 120; minute += 10) {
+                write(0, "kept", minute);
+                write(1, "dropped", minute);
+                long nextMs = app.nowMs() + IDLE_MS / 2;
+                runUntil(app, () -> app.nowMs() >= nextMs);
+            }
+
+            assertThat(orders.counted()).isEqualTo(6);
         }
     }
 

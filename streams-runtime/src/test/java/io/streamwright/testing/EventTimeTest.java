@@ -16,6 +16,7 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
+import io.streamwright.kstream.Predicate;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.state.KeyValueStore;
@@ -322,6 +323,42 @@ class EventTimeTest {
         assertThat(finals().stream().mapToLong(Long::parseLong).sum())
                 .isPositive()
                 .isEqualTo(emitted.get());
+    }
+
+    /** The application writes two kinds of records to one partition, and those that it counts are an hour older. */
+    @ParameterizedTest
+    @ValueSource(strings = {"filter", "split", "flatMap", "tableJoin", "secondRepartition"})
+    void recordsThatAreDroppedBehindARepartition_closeNoWindow(String operator) {
+        var builder = new StreamsBuilder();
+        KStream<String, String> all = builder.<String, String>stream("in")
+                .selectKey((key, value) -> value)
+                .repartition();
+        Predicate<String, String> isOld = (key, value) -> value.startsWith("old");
+        KStream<String, String> old = switch (operator) {
+            case "filter" -> all.filter(isOld);
+            case "split" ->
+                all.split(Named.as("kind-")).branch(isOld).noDefaultBranch().get("kind-1");
+            case "flatMap" -> all.flatMapValues(value -> isOld.test("", value) ? List.of(value) : List.of());
+            case "tableJoin" -> all.join(builder.<String, String>table("kinds"), (value, kind) -> value);
+            default -> all.filter(isOld).repartition();
+        };
+        countByMinute(old.groupByKey());
+        start(builder, operator.equals("tableJoin") ? Map.of("in", 4, "kinds", 4) : Map.of("in", 4));
+        if (operator.equals("tableJoin")) {
+            var kinds = driver.createInputTopic("kinds", new StringSerializer(), new StringSerializer());
+            IntStream.rangeClosed(0, 5).forEach(key -> kinds.pipeInput("old-" + key, "kind", 0L));
+        }
+
+        for (int second = 0; second < 10; second++) {
+            pipe("new-" + second, NOW_MS + 3_600_000 + 1_000 * second);
+            pipe("old-" + second % 5, NOW_MS + 1_000 * second);
+        }
+        assertThat(finals()).isEmpty();
+        pipe("old-5", NOW_MS + 60_000);
+
+        assertThat(finals())
+                .as("also of partitions that did not get the last record")
+                .containsExactlyInAnyOrder("old-0=2", "old-1=2", "old-2=2", "old-3=2", "old-4=2");
     }
 
     @Test

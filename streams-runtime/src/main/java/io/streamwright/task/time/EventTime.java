@@ -7,7 +7,6 @@ import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.time.UpstreamSample.WriterState;
-import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
 import java.util.Collection;
@@ -61,6 +60,7 @@ public final class EventTime {
 
     private WatermarkLayout layout;
     private InputTimes inputs;
+    private InputFloors floors;
     private boolean mayBeThrottled;
     private boolean hasOneWriter;
     private long observedMs;
@@ -92,6 +92,7 @@ public final class EventTime {
         this.monitor = monitor;
         this.layout = monitor.layout();
         this.inputs = new InputTimes(task, this.queues, layout, monitor.settings(), new SavedTimes());
+        this.floors = new InputFloors(task.subtopology(), layout.flow(task), inputs, clocks, this::inputsOf);
         Sets.intersection(layout.flow(task).outputTopics(), layout.trackedTopics())
                 .forEach(topic -> outputs.put(topic, new OutputProgress(topic)));
     }
@@ -123,6 +124,7 @@ public final class EventTime {
     private void followLayout(SavedTimes saved) {
         layout = monitor.layout();
         inputs = new InputTimes(task, queues, layout, monitor.settings(), saved);
+        floors = new InputFloors(task.subtopology(), layout.flow(task), inputs, clocks, this::inputsOf);
         sample = UpstreamSample.NONE;
         hasOneWriter = queues.stream()
                 .map(queue -> queue.partition().topic())
@@ -170,6 +172,7 @@ public final class EventTime {
         if (latest.timeMs() > sample.timeMs()) {
             sample = latest;
             inputs.update(sample);
+            floors.update(sample);
         }
     }
 
@@ -205,7 +208,11 @@ public final class EventTime {
      * for unread input.
      */
     private boolean needsCommit() {
-        return inputs.canAdvance() || ((!outputs.isEmpty() || inputs.hasWatermarks()) && offsetSum() != savedOffsetSum);
+        return canAdvance() || ((!outputs.isEmpty() || inputs.hasWatermarks()) && offsetSum() != savedOffsetSum);
+    }
+
+    private boolean canAdvance() {
+        return inputs.canAdvance() || floors.canAdvance();
     }
 
     /** Notes that a transaction is open, whose commit will advance time. */
@@ -259,8 +266,11 @@ public final class EventTime {
      * @param isPunctuationDue tells whether a punctuation is due at a stream time
      */
     public void advance(Runnable visitNodes, ObjLongConsumer<String> punctuateNode, LongPredicate isPunctuationDue) {
-        if (clocks.isPaused() || inputs.canAdvance()) {
-            advanceInputs();
+        if (clocks.isPaused() || canAdvance()) {
+            if (!clocks.isPaused()) {
+                inputs.advance();
+            }
+            floors.advance();
             long nextMs = nextStreamTimeMs();
             clocks.pass(visitNodes, node -> punctuateNode.accept(node, nextMs));
             if (!clocks.isPaused()) {
@@ -276,17 +286,6 @@ public final class EventTime {
         }
         savedOffsetSum = offsetSum();
         transactionOpen = false;
-    }
-
-    private void advanceInputs() {
-        if (!clocks.isPaused()) {
-            inputs.advance();
-        }
-        for (TopologyNode node : subTopology.nodes()) {
-            if (node instanceof SourceNode) {
-                clocks.node(node.name()).setSourceFloor(inputs.floorMs(inputsOf(Set.of(node.name()))));
-            }
-        }
     }
 
     private long nextStreamTimeMs() {
@@ -316,6 +315,7 @@ public final class EventTime {
         SavedTimes saved = new SavedTimes();
         inputs.save(queues.indexOf(queue), saved);
         clocks.save(saved);
+        floors.save(saved);
         outputs.values().forEach(output -> output.save(saved));
         if (taskTime.streamTime() != highestPartitionTime()) {
             saved.put(STREAM_TIME, taskTime.streamTime());
@@ -331,7 +331,7 @@ public final class EventTime {
      * due result or punctuation is outstanding. {@link #sampleVersion} tells how recent that knowledge is.
      */
     public boolean isSettled() {
-        return !clocks.isPaused() && !punctuationOwed && inputs.isSettled();
+        return !clocks.isPaused() && !punctuationOwed && inputs.isSettled() && !floors.canAdvance();
     }
 
     /**

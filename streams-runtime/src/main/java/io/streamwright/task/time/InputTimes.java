@@ -36,8 +36,9 @@ final class InputTimes {
         this.watermarks = new InputWatermark[queues.size()];
         this.idleAdvances = new IdleAdvance[queues.size()];
         for (int input = 0; input < queues.size(); input++) {
-            if (layout.hasWatermark(queues.get(input).partition().topic())) {
-                var watermark = new InputWatermark(queues, input, saved);
+            String topic = queues.get(input).partition().topic();
+            if (layout.hasWatermark(topic)) {
+                var watermark = new InputWatermark(queues, input, layout.mayShiftTimestamps(topic), saved);
                 watermarks[input] = watermark;
                 allWatermarks.add(watermark);
             } else if (settings.advancesWhenIdle() && layout.needsTime(task)) {
@@ -123,6 +124,16 @@ final class InputTimes {
         return Arrays.stream(inputs).mapToLong(this::floorMs).min().orElse(Long.MAX_VALUE);
     }
 
+    /** Returns the floor of a watermarked input, as far as the upstream tasks of {@code others} have reached it too. */
+    long floorMs(int input, int[] others) {
+        long floorMs = floorMs(input);
+        for (int other : others) {
+            InputWatermark watermark = watermarks[other];
+            floorMs = watermark == null ? floorMs : Math.min(floorMs, watermark.limitMs(input));
+        }
+        return floorMs;
+    }
+
     private long floorMs(int input) {
         InputWatermark watermark = watermarks[input];
         IdleAdvance idle = idleAdvances[input];
@@ -146,6 +157,18 @@ final class InputTimes {
             highestMs = Math.max(highestMs, timeMs);
         }
         return highestMs;
+    }
+
+    String topic(int input) {
+        return queues.get(input).partition().topic();
+    }
+
+    boolean advancesWhenIdle() {
+        return advancesWhenIdle;
+    }
+
+    boolean hasWatermark(int input) {
+        return watermarks[input] != null;
     }
 
     boolean hasWatermarks() {

@@ -34,6 +34,7 @@ final class InputWatermark {
     private final List<InputQueue> queues;
     private final InputQueue queue;
     private final int index;
+    private final boolean mayBeShifted;
 
     /**
      * The history of the highest event time known for each input partition, keyed by the monotonic time at which
@@ -58,11 +59,13 @@ final class InputWatermark {
      *
      * @param queues the queues of all input partitions of the task
      * @param index the position of this partition in {@code queues}
+     * @param mayBeShifted whether upstream tasks may write other timestamps than they read
      */
-    InputWatermark(List<InputQueue> queues, int index, SavedTimes saved) {
+    InputWatermark(List<InputQueue> queues, int index, boolean mayBeShifted, SavedTimes saved) {
         this.queues = queues;
         this.queue = queues.get(index);
         this.index = index;
+        this.mayBeShifted = mayBeShifted;
         this.applied = new Mark(
                 0,
                 queues.stream().mapToLong(other -> saved.get(limitKey(other))).toArray(),
@@ -94,23 +97,22 @@ final class InputWatermark {
         if (writers == null || !sample.endOffsets().containsKey(queue.partition())) {
             return; // the sample is older than this task
         }
-        long leadingMs = leadingMs(writers, WriterState::watermarkMs, sample.wallClockMs());
-        long maxTimestamp = leadingMs(writers, WriterState::maxTimestamp, sample.wallClockMs());
-        writtenMs = Math.min(leadingMs, maxTimestamp);
+        writtenMs = Math.min(
+                leadingMs(writers, WriterState::watermarkMs, sample.wallClockMs()),
+                sample.maxTimestamp(queue.partition().topic()));
         neverWritten = writers.stream()
                 .allMatch(writer -> writer.limitMs() == SavedTimes.NONE
                         && writer.maxTimestamp() == SavedTimes.NONE
                         && writer.caughtUpAtMs() == sample.timeMs());
-        heldBackMs = writers.stream().mapToLong(WriterState::heldBackMs).max().orElseThrow();
-        // The writers' watermarks may still wait for idle tasks further upstream. Their timestamps do not, so the idle
-        // times of successive repartitions run together instead of adding up.
-        noteFrontier(sample.timeMs(), Math.max(leadingMs, LongMath.saturatedSubtract(maxTimestamp, heldBackMs)));
+        heldBackMs = sample.heldBackMs(queue.partition().topic());
+        noteFrontier(sample);
 
         Mark last = pending.isEmpty() ? applied : pending.getLast();
         long[] limitsMs = new long[queues.size()];
         long newestInputMs = leadingMs(writers, WriterState::inputTimeMs, sample.wallClockMs());
         Arrays.setAll(limitsMs, input -> Math.max(last.limitsMs[input], slowestMs(writers, newestInputMs, input)));
-        long fastestMs = writers.stream().mapToLong(WriterState::watermarkMs).max().orElseThrow();
+        long fastestMs =
+                writers.stream().mapToLong(WriterState::watermarkMs).max().orElseThrow();
         long floorMs = Math.max(last.floorMs, Math.min(limitsMs[index], fastestMs));
         if (floorMs > last.floorMs || !Arrays.equals(limitsMs, last.limitsMs)) {
             if (pending.size() == MAX_ENTRIES) {
@@ -120,13 +122,15 @@ final class InputWatermark {
         }
     }
 
-    private void noteFrontier(long sampleMs, long writersMs) {
-        long[] frontier =
-                IntStream.range(0, queues.size()).mapToLong(this::reachedMs).toArray();
-        frontier[index] = Math.max(frontier[index], writersMs);
+    private void noteFrontier(UpstreamSample sample) {
+        long[] frontier = IntStream.range(0, queues.size())
+                .mapToLong(input -> Math.max(
+                        reachedMs(input),
+                        sample.leadingMs(queues.get(input).partition().topic())))
+                .toArray();
         if (frontiers.isEmpty()
                 || !Arrays.equals(frontier, frontiers.lastEntry().getValue())) {
-            frontiers.put(sampleMs, frontier);
+            frontiers.put(sample.timeMs(), frontier);
         }
         if (frontiers.size() > MAX_ENTRIES) {
             // Without every second entry, a look-up finds an earlier frontier, which is safe.
@@ -146,14 +150,23 @@ final class InputWatermark {
         long slowestMs = Long.MAX_VALUE;
         for (WriterState writer : writers) {
             Map.Entry<Long, long[]> idle = frontiers.floorEntry(writer.idleAtMs());
-            // A writer that filters or buffers its input is silent, but stays as far behind as that input is.
-            long behindMs =
-                    writer.hasRecentInput() && writer.inputTimeMs() < newestInputMs ? newestInputMs - writer.inputTimeMs() : 0;
-            slowestMs = Math.min(
-                    slowestMs,
-                    idle == null ? writer.limitMs() : Math.max(writer.limitMs(), idle.getValue()[input] - behindMs));
+            long assumedMs = idle == null ? SavedTimes.NONE : idleTimeMs(writer, idle.getValue()[input], newestInputMs);
+            slowestMs = Math.min(slowestMs, Math.max(writer.limitMs(), assumedMs));
         }
         return slowestMs;
+    }
+
+    /**
+     * Returns the event time that a silent writer counts as having reached. One that filters or buffers live input stays
+     * as far behind as that input is. If timestamps may be shifted, only its distance from the newest input is known.
+     */
+    private long idleTimeMs(WriterState writer, long frontierMs, long newestInputMs) {
+        if (!writer.hasRecentInput()) {
+            return frontierMs;
+        }
+        return mayBeShifted
+                ? LongMath.saturatedSubtract(frontierMs, Math.max(0, newestInputMs - writer.inputTimeMs()))
+                : Math.min(frontierMs, LongMath.saturatedSubtract(writer.inputTimeMs(), heldBackMs));
     }
 
     boolean canAdvance() {

@@ -5,11 +5,14 @@ import com.google.common.math.LongMath;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +39,7 @@ public final class OperatorClocks {
     private static final long FROZEN_LEAD_MS = Long.MAX_VALUE;
     private static final String PAUSED = "paused";
 
-    private final Map<String, Node> nodes = new HashMap<>();
+    private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final Map<String, SharedClock> clocks = new HashMap<>();
 
     private BooleanSupplier budget = () -> true;
@@ -45,6 +48,7 @@ public final class OperatorClocks {
     private boolean paused;
     private boolean inPass;
     private boolean holdsResults;
+    private @Nullable List<Node> entries;
 
     /**
      * Whether the current or next commit only emits results that operators postponed because too many were due at once.
@@ -112,6 +116,27 @@ public final class OperatorClocks {
                 : Optional.of(new TimeStatus.Pending(labels.apply(first.lastUser.name), first.timeMs, firstDueMs));
     }
 
+    /**
+     * Returns the nodes at which the time of the task's inputs enters the topology: on each path from a source, the first
+     * sink or operator with a clock, unless a user's processor comes before it. The operators must be initialized.
+     */
+    List<Node> entries() {
+        if (entries == null) {
+            entries = new ArrayList<>();
+            Set<Node> beforeEntries = new HashSet<>();
+            for (Node node : nodes.values()) {
+                if (node.isSource() || (node.builtIn && !Collections.disjoint(beforeEntries, node.parents))) {
+                    if (node.isSink || !node.clocks.isEmpty()) {
+                        entries.add(node);
+                    } else {
+                        beforeEntries.add(node);
+                    }
+                }
+            }
+        }
+        return entries;
+    }
+
     static boolean isPaused(SavedTimes saved) {
         return saved.get(PAUSED) != SavedTimes.NONE;
     }
@@ -152,6 +177,7 @@ public final class OperatorClocks {
         paused = isPaused(saved);
         resuming = paused;
         clocks.clear();
+        entries = null;
         for (Node node : nodes.values()) {
             node.clocks.clear();
             node.floorMs = OperatorClock.NONE;
@@ -163,6 +189,7 @@ public final class OperatorClocks {
         private final String name;
         private final List<Node> parents;
         private final boolean builtIn;
+        private final boolean isSink;
         private final List<SharedClock> clocks = new ArrayList<>();
 
         private @Nullable LongSupplier inputLead;
@@ -170,9 +197,12 @@ public final class OperatorClocks {
 
         /**
          * A lower bound for the timestamps that this node will still forward, late records aside; {@link
-         * Long#MAX_VALUE} if its inputs are idle and never had a record.
+         * Long#MAX_VALUE} before an entry node, or if its inputs are idle and never had a record.
          */
         private long floorMs = OperatorClock.NONE;
+
+        /** The floor of the task's inputs if this is one of the {@link #entries}; otherwise {@link Long#MAX_VALUE}. */
+        private long entryFloorMs = Long.MAX_VALUE;
 
         private Node(TopologyNode node) {
             this.name = node.name();
@@ -183,6 +213,24 @@ public final class OperatorClocks {
                     .toList();
             this.builtIn = !(node instanceof ProcessorNode processor)
                     || processor.work().isBuiltIn();
+            this.isSink = node instanceof SinkNode;
+        }
+
+        String name() {
+            return name;
+        }
+
+        private boolean isSource() {
+            return parents.isEmpty();
+        }
+
+        boolean hasOnlySourcesAsParents() {
+            return parents.stream().allMatch(Node::isSource);
+        }
+
+        /** Returns the highest timestamp that the node's operator has seen; -1 if it has none or no clock. */
+        long observedMs() {
+            return clocks.stream().mapToLong(clock -> clock.observedMs).reduce(OperatorClock.NONE, Math::max);
         }
 
         /**
@@ -238,8 +286,8 @@ public final class OperatorClocks {
             return lagMs;
         }
 
-        void setSourceFloor(long timeMs) {
-            floorMs = timeMs;
+        void setEntryFloor(long timeMs) {
+            entryFloorMs = timeMs;
         }
 
         /**
@@ -265,7 +313,7 @@ public final class OperatorClocks {
          * commit is propagating event time through the topology ({@link OperatorClocks#pass}).
          */
         public void advance() {
-            if (!inPass || paused || parents.isEmpty()) {
+            if (!inPass || paused) {
                 return;
             }
             floorMs = builtIn ? inputFloorMs() : OperatorClock.NONE;
@@ -284,7 +332,7 @@ public final class OperatorClocks {
         }
 
         private long inputFloorMs() {
-            return parents.stream().mapToLong(Node::floorMs).min().orElseThrow();
+            return parents.stream().mapToLong(Node::floorMs).reduce(entryFloorMs, Math::min);
         }
     }
 

@@ -13,6 +13,8 @@ import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +28,7 @@ final class TimeFlow {
     private final SetMultimap<String, String> sourcesByNode = HashMultimap.create();
     private final SetMultimap<String, String> scopeByNode = HashMultimap.create();
     private final SetMultimap<String, String> sinksByTopic = HashMultimap.create();
+    private final Set<String> behindUserCode = new HashSet<>();
     private final boolean usesTime;
     private final boolean buffersInMemory;
 
@@ -35,6 +38,10 @@ final class TimeFlow {
                 sourcesByNode.put(node.name(), node.name());
             }
             inherit(sourcesByNode, node.name(), node.parents());
+            if ((node instanceof ProcessorNode processor && !processor.work().isBuiltIn())
+                    || !Collections.disjoint(behindUserCode, node.parents())) {
+                behindUserCode.add(node.name());
+            }
             if (node instanceof SinkNode sink
                     && sink.target() instanceof SinkNode.FixedTopic fixed
                     && fixed.topic().internal()) {
@@ -46,10 +53,7 @@ final class TimeFlow {
                 .toList();
         widenScopes(subTopology, timedStores);
         this.buffersInMemory = timedStores.stream().anyMatch(TimeFlow::isInMemory);
-        this.usesTime = !timedStores.isEmpty()
-                || subTopology.nodes().stream()
-                        .anyMatch(node -> node instanceof ProcessorNode processor
-                                && !processor.work().isBuiltIn());
+        this.usesTime = !timedStores.isEmpty() || !behindUserCode.isEmpty();
     }
 
     private static boolean followsTime(StoreNode store) {
@@ -113,6 +117,11 @@ final class TimeFlow {
 
     Set<String> sinksOf(String topic) {
         return sinksByTopic.get(topic);
+    }
+
+    /** Returns whether records pass a user's processor, which may change their timestamps, on the way to a topic. */
+    boolean mayShiftTimestamps(String topic) {
+        return !Collections.disjoint(behindUserCode, sinksOf(topic));
     }
 
     /**

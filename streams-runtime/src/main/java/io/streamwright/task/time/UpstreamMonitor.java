@@ -9,6 +9,8 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.UpstreamSample.WriterState;
 import io.streamwright.topology.Blueprint;
 import java.util.ArrayList;
@@ -82,6 +84,7 @@ public final class UpstreamMonitor {
     private volatile @Nullable Throwable failure;
     private volatile boolean wanted;
     private long changedAtMs;
+    private long lastUnread;
 
     /**
      * Creates a monitor of the event-time progress that the application's tasks commit.
@@ -190,15 +193,24 @@ public final class UpstreamMonitor {
             // Without the sources: a task that paused for one of its own inputs could never read that input.
             throttled.addAll(tooFarAhead(current, topic, states, backlog(topic::equals, positions, endOffsets)));
         }
-        boolean changed =
-                !endOffsets.equals(latest.endOffsets()) || !limits(writers).equals(limits(latest.writers()));
+        long unread = backlog(any -> true, positions, endOffsets);
+        boolean changed = unread != lastUnread
+                || !endOffsets.equals(latest.endOffsets())
+                || !limits(writers).equals(limits(latest.writers()));
+        lastUnread = unread;
         changedAtMs = changed ? timeMs : changedAtMs;
         boolean quiet = timeMs - changedAtMs - QUIET_SAMPLE_INTERVAL_MS > settings.idleMs();
-        boolean catchingUp = backlog(any -> true, positions, endOffsets) > CATCH_UP_RECORDS && !mayThrottle(current);
+        boolean catchingUp = unread > CATCH_UP_RECORDS && !mayThrottle(current);
         urgentIntervalMs = quiet || catchingUp ? QUIET_SAMPLE_INTERVAL_MS : SAMPLE_INTERVAL_MS;
         sampledAtMs = nowMs();
         latest = new UpstreamSample(
-                timeMs, wallClockMs, latest.version() + (changed ? 1 : 0), endOffsets, writers, throttled);
+                timeMs,
+                wallClockMs,
+                latest.version() + (changed ? 1 : 0),
+                endOffsets,
+                writers,
+                readerTimes(current, positions),
+                throttled);
         return latest.version();
     }
 
@@ -208,6 +220,21 @@ public final class UpstreamMonitor {
         topics.startOffsets(neverCommitted)
                 .forEach((partition, offset) -> positions.put(partition, new OffsetAndMetadata(offset)));
         return positions;
+    }
+
+    private static Map<Integer, SavedTimes> readerTimes(
+            WatermarkLayout current, Map<TopicPartition, OffsetAndMetadata> positions) {
+        Map<Integer, SavedTimes> times = new HashMap<>();
+        for (String topic : current.trackedTopics()) {
+            for (TaskSpec reader : current.readers(topic)) {
+                var partition = new TopicPartition(topic, reader.id().partition());
+                String metadata =
+                        Objects.requireNonNull(positions.get(partition)).metadata();
+                times.computeIfAbsent(reader.id().subtopology(), any -> new SavedTimes())
+                        .merge(CommittedTime.decode(metadata).saved());
+            }
+        }
+        return times;
     }
 
     private WriterTracker tracker(WatermarkLayout.Writer writer) {
@@ -222,8 +249,9 @@ public final class UpstreamMonitor {
                 .min()
                 .orElse(Long.MAX_VALUE);
         return current.writers(topic).stream()
-                .filter(writer -> tracker(writer).recordsAheadOf(slowestMs, clock.nowMs()) > MAX_RECORDS_AHEAD / states.size()
-                        || backlog > MAX_BACKLOG)
+                .filter(writer ->
+                        tracker(writer).recordsAheadOf(slowestMs, clock.nowMs()) > MAX_RECORDS_AHEAD / states.size()
+                                || backlog > MAX_BACKLOG)
                 .filter(current::mayThrottle)
                 .map(WatermarkLayout.Writer::task)
                 .toList();

@@ -1,12 +1,12 @@
 package io.streamwright.task.time;
 
-import io.streamwright.task.input.SavedTimes;
-import java.util.function.ToLongFunction;
 import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
+import io.streamwright.task.input.SavedTimes;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -14,10 +14,11 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param timeMs when it was read, by a monotonic clock; greater than that of the previous reading
  * @param wallClockMs when it was read, since the epoch
- * @param version increases when progress or end offsets change
+ * @param version increases when progress, committed offsets or end offsets change
  * @param endOffsets the end offsets of the tasks' input partitions, read after the progress so that they lie beyond
  *     every record that it covers
  * @param writers by repartition topic, the progress of each task that writes it, and of each {@link MergedSource}
+ * @param readerTimes by sub-topology, the highest times that the tasks reading a repartition topic have committed
  * @param throttled the tasks that must pause because they are too far ahead of other writers or of their readers
  */
 record UpstreamSample(
@@ -26,6 +27,7 @@ record UpstreamSample(
         long version,
         Map<TopicPartition, Long> endOffsets,
         Map<String, List<WriterState>> writers,
+        Map<Integer, SavedTimes> readerTimes,
         Set<TaskId> throttled) {
     /**
      * The placeholder for the time of something that has not happened, such as a task becoming idle. It is less than
@@ -33,10 +35,36 @@ record UpstreamSample(
      */
     static final long NEVER = Long.MIN_VALUE;
 
-    static final UpstreamSample NONE = new UpstreamSample(NEVER, NEVER, 0, Map.of(), Map.of(), Set.of());
+    static final UpstreamSample NONE = new UpstreamSample(NEVER, NEVER, 0, Map.of(), Map.of(), Map.of(), Set.of());
 
     long endOffset(TopicPartition partition) {
         return endOffsets.getOrDefault(partition, Long.MAX_VALUE);
+    }
+
+    SavedTimes committedTimes(int subTopology) {
+        return readerTimes.getOrDefault(subTopology, new SavedTimes());
+    }
+
+    /** Returns the highest plausible timestamp written to a repartition topic; -1 if none is known. */
+    long maxTimestamp(String topic) {
+        return leadingMs(writers.getOrDefault(topic, List.of()), WriterState::maxTimestamp, wallClockMs);
+    }
+
+    /**
+     * Returns the event time that the leading writer of a repartition topic has reached; -1 if none is known. Its
+     * watermark may still wait for idle tasks further upstream. Its timestamps do not, so with those the idle times of
+     * successive repartitions run together instead of adding up.
+     */
+    long leadingMs(String topic) {
+        return Math.max(
+                leadingMs(writers.getOrDefault(topic, List.of()), WriterState::watermarkMs, wallClockMs),
+                LongMath.saturatedSubtract(maxTimestamp(topic), heldBackMs(topic)));
+    }
+
+    long heldBackMs(String topic) {
+        return writers.getOrDefault(topic, List.of()).stream()
+                .mapToLong(WriterState::heldBackMs)
+                .reduce(0, Math::max);
     }
 
     /**

@@ -112,6 +112,15 @@ final class WatermarkLayout {
         return writers.get(topic);
     }
 
+    /** Returns whether a user's processor may change timestamps in the tasks that write a repartition topic. */
+    boolean mayShiftTimestamps(String topic) {
+        return writers.get(topic).stream().anyMatch(writer -> flow(writer.task).mayShiftTimestamps(topic));
+    }
+
+    List<TaskSpec> readers(String topic) {
+        return readers.get(topic);
+    }
+
     /** Returns the partitions whose committed and end offsets the {@link UpstreamMonitor} must read. */
     Set<TopicPartition> partitions() {
         return partitions;

@@ -7,8 +7,8 @@
  * <ul>
  *   <li>The <em>lead</em> is how far the input has run ahead of the watermark. Operators and stores subtract it from the
  *       timestamps that they see. Unlike an absolute limit, this also holds behind a processor that shifts timestamps.
- *   <li>The <em>floor</em> is a time that has been reached even where no record arrived. It passes only through built-in
- *       operators, whose effect on timestamps is known.
+ *   <li>The <em>floor</em> is a time that has been reached even where no record arrived. {@code InputFloors} derives it
+ *       from the inputs. It passes only through built-in operators, whose effect on timestamps is known.
  * </ul>
  *
  * <p>Watermarks advance only during a commit, from node to node, when the caches upstream are empty.

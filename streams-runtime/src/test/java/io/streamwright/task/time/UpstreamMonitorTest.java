@@ -3,13 +3,6 @@ package io.streamwright.task.time;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import io.streamwright.topology.SubTopology;
-import io.streamwright.task.input.TaskTime;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogRecord;
-import java.util.stream.IntStream;
-import java.util.Collections;
 import com.google.common.collect.Maps;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsBuilder;
@@ -19,20 +12,26 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.TaskTime;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SubTopology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -42,6 +41,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two source tasks write a repartition topic. The test sets their offsets and the clock. */
@@ -52,7 +52,7 @@ class UpstreamMonitorTest implements Clock {
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
     private final InputQueue queue = new InputQueue(SHUFFLED, null);
-    private final InputWatermark watermark = new InputWatermark(List.of(queue), 0, new SavedTimes());
+    private final InputWatermark watermark = new InputWatermark(List.of(queue), 0, false, new SavedTimes());
 
     private Blueprint topology;
     private List<TaskSpec> tasks;
