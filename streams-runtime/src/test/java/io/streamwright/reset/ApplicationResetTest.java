@@ -191,6 +191,9 @@ final class ApplicationResetTest {
         String address = log.get();
         Properties settings = settings(address, "resets");
         Properties other = settings(address, "resets-too");
+        // Without a cache every update is emitted, wherever the commits fall.
+        settings.put("statestore.cache.max.bytes", "0");
+        other.put("statestore.cache.max.bytes", "0");
         try (LogClient client = Logs.open(address, Map.of())) {
             client.topics().create(new TopicSpec(INPUT, 1, Map.of()));
             client.topics().create(new TopicSpec(OUTPUT, 1, Map.of()));
@@ -202,7 +205,7 @@ final class ApplicationResetTest {
                         .isInstanceOf(GroupMaxSizeReachedException.class)
                         .hasMessageContaining("application resets cannot be reset while it runs");
             }
-            assertThat(output(client)).containsExactly("b=1", "a=2", "b=1", "a=2");
+            assertThat(output(client)).containsExactly("a=1", "b=1", "a=2", "a=1", "b=1", "a=2");
             ApplicationReset withoutInputs = ApplicationReset.of(settings);
             assertThat(withoutInputs.plan().keptOffsets()).containsOnlyKeys(PARTITION);
             assertThat(withoutInputs.readingAllInputs(StartingPoint.earliest()).plan())
@@ -222,7 +225,9 @@ final class ApplicationResetTest {
             write(client, "b");
             start(settings).close();
             start(other).close();
-            assertThat(output(client)).endsWith("a=2", "b=2", "b=2").hasSize(7);
+            assertThat(output(client))
+                    .endsWith("a=1", "b=1", "a=2", "b=2", "b=2")
+                    .hasSize(11);
         }
     }
 

@@ -283,7 +283,11 @@ class EndedByTheLogTest {
         @Override
         public void process(Record<String, String> record) {
             whileProcessing.run();
-            context().forward(record.withValue(PADDING));
+            // The writer keeps its latest output back. With three copies, the log learns of a transaction before its
+            // commit even if it has only one input record.
+            for (int copy = 0; copy < 3; copy++) {
+                context().forward(record.withValue(PADDING));
+            }
         }
     }
 }

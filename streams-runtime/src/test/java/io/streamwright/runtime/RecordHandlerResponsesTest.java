@@ -97,8 +97,9 @@ class RecordHandlerResponsesTest {
         // given
         harness.write("in", "a", "1", "b", "bad", "c", "3");
         harness.write("other", "x", "1");
-        // when
-        StreamsApp app = application(fault, handler);
+        // when it fails before a commit is due, so that "a" is in the failing transaction
+        StreamsApp app =
+                application(fault, handler, "commit.interval.ms", "60000", "producer.transaction.timeout.ms", "120000");
         app.start();
         await().atMost(AppHarness.LONG).until(() -> app.state().hasCompletedShutdown());
         // then

@@ -10,12 +10,15 @@ import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
 import io.streamwright.kstream.Produced;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.processor.StreamPartitioner;
+import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.Record;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -169,8 +172,9 @@ final class RefusedOutputTest {
         harness.write("in", "a", "1", "b", "1", "b", "2", "c", "1");
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("in")
+                .processValues(CommitsAfterC::new)
                 .groupByKey()
-                .count()
+                .count(Materialized.as("counts"))
                 .toStream()
                 .mapValues(
                         count -> {
@@ -182,12 +186,20 @@ final class RefusedOutputTest {
                         Named.as("picky"))
                 .to("out");
 
-        run(builder.build(), StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, "1000000");
+        // With this interval only the processor starts a commit, so all three keys are emitted for the same one.
+        run(
+                builder.build(),
+                StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG,
+                "1000000",
+                StreamsConfig.COMMIT_INTERVAL_MS_CONFIG,
+                "60000",
+                "producer.transaction.timeout.ms",
+                "120000");
 
         assertThat(harness.read("out")).containsExactlyInAnyOrder("a=1@0", "c=1@3");
         assertThat(processing).containsExactly("picky: java.lang.IllegalArgumentException: two");
         assertThat(processed).containsExactly(2L);
-        assertThat(harness.readBytes("app-KSTREAM-AGGREGATE-STATE-STORE-0000000001-changelog"))
+        assertThat(harness.readBytes("app-counts-changelog"))
                 .as("what is stored stays")
                 .hasSize(3);
     }
@@ -235,6 +247,17 @@ final class RefusedOutputTest {
         public void process(Record<String, String> record) {
             for (String value : List.of("1", "2", "3")) {
                 context().forward(record.withValue(value));
+            }
+        }
+    }
+
+    /** Requests a commit after the record with key "c". */
+    private static final class CommitsAfterC extends ContextualFixedKeyProcessor<String, String, String> {
+        @Override
+        public void process(FixedKeyRecord<String, String> record) {
+            context().forward(record);
+            if (record.key().equals("c")) {
+                context().commit();
             }
         }
     }

@@ -134,19 +134,19 @@ class TaskFailureTest {
 
     @Test
     void failureWithinAStoreUpdate_leavesStoreChangelogAndOutputAsTheyWere() throws InterruptedException {
-        harness.write("in", "a", "ok", "a", "ok");
+        harness.write("in", "a", "ok");
         harness.runToEnd(counting());
         harness.write("in", "a", "ok", "a", "boom");
 
         failureOf(counting());
 
-        assertThat(counts("out")).containsExactly("a=2");
-        assertThat(counts("app-counts-changelog")).containsExactly("a=2");
+        assertThat(counts("out")).containsExactly("a=1");
+        assertThat(counts("app-counts-changelog")).containsExactly("a=1");
         // and the record before the failing one is counted once, when the failing one is gone
         StreamsBuilder mended = new StreamsBuilder();
         count(mended, value -> value);
-        harness.runToEnd(mended.build());
-        assertThat(counts("out")).containsExactly("a=2", "a=4");
+        harness.runToEnd(mended.build(), "statestore.cache.max.bytes", "0");
+        assertThat(counts("out")).containsExactly("a=1", "a=2", "a=3");
     }
 
     @Test
@@ -196,9 +196,13 @@ class TaskFailureTest {
                         .anySatisfy(suppressed -> assertThat(suppressed).hasMessage("handler")));
     }
 
-    /** Runs until the user code fails, and returns the reported failure. */
+    /**
+     * Runs until the user code fails, and returns the reported failure. No commit is due before then, so the records
+     * before the failing one are in its transaction.
+     */
     private String failureOf(Topology topology) {
-        StreamsApp app = new StreamsApp(topology, harness.settings());
+        StreamsApp app = new StreamsApp(
+                topology, harness.settings("commit.interval.ms", "60000", "producer.transaction.timeout.ms", "120000"));
         app.start();
         assertThatThrownBy(() -> app.awaitCaughtUp(AppHarness.LONG)).hasMessageContaining("ended with state");
         return AppHarness.awaitFailure(app).getMessage();

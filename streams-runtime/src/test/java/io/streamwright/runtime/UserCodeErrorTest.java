@@ -13,6 +13,8 @@ import io.streamwright.errors.InvalidConfigurationTransactionException;
 import io.streamwright.errors.ProducerRefreshMetadataRetriableTransactionException;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.kstream.Named;
+import io.streamwright.processor.api.ContextualFixedKeyProcessor;
+import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
@@ -63,8 +65,11 @@ class UserCodeErrorTest {
         harness.write("in", "a", "1", "b", "2", "c", "3");
         Fault reopened =
                 log.at(LogCall.OPEN_WRITER).afterItTookEffect().always().watch();
+        // No commit may separate "a" from "b": a record that aborts twice alone in its transaction is a poison record.
+        Properties settings =
+                harness.settings("commit.interval.ms", "60000", "producer.transaction.timeout.ms", "120000");
 
-        try (StreamsApp app = new StreamsApp(failingAt("2", 2, () -> error), harness.settings(), log)) {
+        try (StreamsApp app = new StreamsApp(failingAt("2", 2, () -> error), settings, log)) {
             app.start();
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
         }
@@ -118,7 +123,19 @@ class UserCodeErrorTest {
                             return present;
                         },
                         Named.as("failing"))
+                .processValues(CommitsAfterC::new)
                 .to("out");
         return builder.build();
+    }
+
+    /** Requests a commit after the record with key "c". */
+    private static final class CommitsAfterC extends ContextualFixedKeyProcessor<String, String, String> {
+        @Override
+        public void process(FixedKeyRecord<String, String> record) {
+            context().forward(record);
+            if (record.key().equals("c")) {
+                context().commit();
+            }
+        }
     }
 }
