@@ -8,6 +8,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.Suppressed;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When upstream tasks count as idle, by a manual clock. More seeds: {@code -Dwatermark.seeds=N}. */
 class WatermarkIdleTest {
@@ -116,6 +118,31 @@ class WatermarkIdleTest {
         orders.write(100, 101);
         try (ManualCommitApp app = start(builder)) {
             assertThat(runUntil(app, () -> orders.counted() == 20)).isBetween(IDLE_MS, IDLE_MS + COMMITS_MS);
+        }
+    }
+
+    /** The suppression shares a store with a join that it feeds through a repartition topic. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void suppression_doesNotWaitForItsOwnResults(boolean byForeignKey) {
+        var builder = new StreamsBuilder();
+        KTable<String, String> limited = builder.<String, String>table(orders.in())
+                .suppress(Suppressed.untilTimeLimit(Orders.HOUR, Suppressed.BufferConfig.unbounded()));
+        KStream<String, Long> joined = byForeignKey
+                ? limited.leftJoin(builder.<String, String>table("empty"), customer -> customer, (customer, none) -> 1L)
+                        .toStream()
+                : limited.toStream().repartition().join(limited, (customer, row) -> 1L);
+        joined.to(orders.out(), Produced.valueSerde(Serdes.Long()));
+        try (ManualCommitApp app = start(builder)) {
+            for (int hour = 0; hour < 10; hour++) {
+                for (int partition = 0; partition < PARTITIONS; partition++) {
+                    write(partition, "order-" + hour, 60 * hour);
+                }
+                long nextMs = app.nowMs() + IDLE_MS / 2;
+                runUntil(app, () -> app.nowMs() >= nextMs);
+            }
+
+            assertThat(orders.counted()).isEqualTo(9 * PARTITIONS);
         }
     }
 

@@ -135,12 +135,18 @@ public final class EventTime {
                 .anyMatch(writer -> writer.task().equals(task) && layout.mayThrottle(writer));
         if (inputs.hasWatermarks()) {
             for (TopologyNode node : subTopology.nodes()) {
-                Set<String> scope = layout.flow(task).scope(node.name());
-                Set<String> upstream = layout.flow(task).upstreamSources(node.name());
-                int[] all = inputsOf(scope);
+                TimeFlow flow = layout.flow(task);
+                Set<String> scope = flow.clockScope(node.name());
+                Set<String> upstream = flow.upstreamSources(node.name());
+                int[] ofStores = inputsOf(flow.scope(node.name()));
+                int[] ofClocks = inputsOf(scope);
                 int[] own = inputsOf(upstream);
                 int[] shared = inputsOf(Sets.difference(scope, upstream));
-                clocks.node(node.name()).follow(() -> inputs.leadMs(all), () -> inputs.leadMs(own, shared) > 0);
+                clocks.node(node.name())
+                        .follow(
+                                () -> inputs.leadMs(ofStores),
+                                () -> inputs.leadMs(ofClocks),
+                                () -> inputs.leadMs(own, shared) > 0);
             }
         }
     }

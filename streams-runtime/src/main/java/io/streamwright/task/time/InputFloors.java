@@ -75,7 +75,7 @@ final class InputFloors {
         if (receivedMs == SavedTimes.NONE) {
             return SavedTimes.NONE;
         }
-        int[] scope = inputsOf.apply(flow.scope(node.name()));
+        int[] scope = inputsOf.apply(flow.clockScope(node.name()));
         return Arrays.stream(scope)
                 .filter(inputs::hasWatermark)
                 .mapToLong(input -> inputs.floorMs(input, scope)
@@ -90,7 +90,8 @@ final class InputFloors {
     private boolean hasLag(Node node) {
         return inputs.hasWatermarks()
                 && !inputs.advancesWhenIdle()
-                && (!node.hasOnlySourcesAsParents() || flow.scope(node.name()).size() > 1);
+                && (!node.hasOnlySourcesAsParents()
+                        || flow.clockScope(node.name()).size() > 1);
     }
 
     /** Uses the committed time even of this task, because a newer one than the sample's would understate the lag. */

@@ -192,7 +192,8 @@ public final class OperatorClocks {
         private final boolean isSink;
         private final List<SharedClock> clocks = new ArrayList<>();
 
-        private @Nullable LongSupplier inputLead;
+        private LongSupplier storeLead = () -> 0;
+        private LongSupplier clockLead = () -> 0;
         private BooleanSupplier sharedStoreIsBehind = () -> false;
 
         /**
@@ -234,12 +235,16 @@ public final class OperatorClocks {
         }
 
         /**
-         * Returns how far the node's input is ahead of the slowest upstream task in event time. The node subtracts this
-         * from a record's timestamp before advancing its stream time. Returns {@code Long.MAX_VALUE} while records must
-         * not advance time at all.
+         * Returns how far the node's input is ahead of the slowest upstream task in event time. Its stores subtract this
+         * from a record's timestamp before they expire entries. Returns {@code Long.MAX_VALUE} while records must not
+         * advance time at all.
          */
         public long leadMs() {
-            return paused || inPass ? FROZEN_LEAD_MS : inputLeadMs();
+            return leadOfRecordMs(storeLead);
+        }
+
+        private long leadOfRecordMs(LongSupplier lead) {
+            return paused || inPass ? FROZEN_LEAD_MS : lead.getAsLong();
         }
 
         /**
@@ -249,19 +254,17 @@ public final class OperatorClocks {
             return builtIn;
         }
 
-        private long inputLeadMs() {
-            return inputLead == null ? 0 : inputLead.getAsLong();
-        }
-
         /**
          * Makes the node's time wait for upstream tasks.
          *
-         * @param leadMs supplies the value of {@link #leadMs}
+         * @param storeLeadMs supplies the value of {@link #leadMs}
+         * @param clockLeadMs supplies the same for the node's clocks, which may wait for fewer inputs
          * @param storeIsBehind tells whether records that are older than the node's input may still reach a store that
          *     it shares with other nodes, such as the table of a join
          */
-        void follow(LongSupplier leadMs, BooleanSupplier storeIsBehind) {
-            inputLead = leadMs;
+        void follow(LongSupplier storeLeadMs, LongSupplier clockLeadMs, BooleanSupplier storeIsBehind) {
+            storeLead = storeLeadMs;
+            clockLead = clockLeadMs;
             sharedStoreIsBehind = storeIsBehind;
         }
 
@@ -368,13 +371,13 @@ public final class OperatorClocks {
         public long observe(long timestamp) {
             observedMs = Math.max(observedMs, timestamp);
             if (observedMs > timeMs) {
-                timeMs = Math.max(timeMs, observedMs - lastUser.leadMs());
+                timeMs = Math.max(timeMs, observedMs - lastUser.leadOfRecordMs(lastUser.clockLead));
             }
             return timeMs;
         }
 
         void advance() {
-            timeMs = Math.max(timeMs, observedMs - lastUser.inputLeadMs());
+            timeMs = Math.max(timeMs, observedMs - lastUser.clockLead.getAsLong());
             long floorMs = users.stream().mapToLong(Node::inputFloorMs).min().orElseThrow();
             if (lastUser.sharedStoreIsBehind.getAsBoolean()) {
                 floorMs = Math.min(floorMs, timeMs);

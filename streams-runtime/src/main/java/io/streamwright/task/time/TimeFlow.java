@@ -2,6 +2,11 @@ package io.streamwright.task.time;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.common.graph.Graph;
+import com.google.common.graph.GraphBuilder;
+import com.google.common.graph.Graphs;
+import com.google.common.graph.MutableGraph;
+import com.google.common.graph.Traverser;
 import io.streamwright.state.KeyValueStoreSpec;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreLocation;
@@ -11,6 +16,7 @@ import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import java.util.Collection;
 import java.util.Collections;
@@ -27,6 +33,7 @@ import java.util.stream.Collectors;
 final class TimeFlow {
     private final SetMultimap<String, String> sourcesByNode = HashMultimap.create();
     private final SetMultimap<String, String> scopeByNode = HashMultimap.create();
+    private final SetMultimap<String, String> clockScopeByNode = HashMultimap.create();
     private final SetMultimap<String, String> sinksByTopic = HashMultimap.create();
     private final Set<String> behindUserCode = new HashSet<>();
     private final boolean usesTime;
@@ -52,6 +59,10 @@ final class TimeFlow {
                 .filter(store -> subTopology.stores().contains(store.name()) && followsTime(store))
                 .toList();
         widenScopes(subTopology, timedStores);
+        clockScopeByNode.putAll(scopeByNode);
+        if (!scopeByNode.equals(sourcesByNode)) {
+            narrowClockScopes(topology);
+        }
         this.buffersInMemory = timedStores.stream().anyMatch(TimeFlow::isInMemory);
         this.usesTime = !timedStores.isEmpty() || !behindUserCode.isEmpty();
     }
@@ -77,6 +88,40 @@ final class TimeFlow {
         } while (scopeByNode.size() > sizeBefore);
     }
 
+    private void narrowClockScopes(Blueprint topology) {
+        Traverser<String> upstream = Traverser.forGraph(Graphs.transpose(dataFlow(topology)));
+        for (String source : Set.copyOf(scopeByNode.values())) {
+            for (String feeder : upstream.breadthFirst(source)) {
+                if (!sourcesByNode.containsEntry(feeder, source)) {
+                    clockScopeByNode.remove(feeder, source);
+                }
+            }
+        }
+    }
+
+    /** Returns the nodes of all sub-topologies, with an edge to each child and from each sink to its topic's source. */
+    private static Graph<String> dataFlow(Blueprint topology) {
+        MutableGraph<String> flow =
+                GraphBuilder.directed().allowsSelfLoops(true).build();
+        List<TopologyNode> nodes = topology.subTopologies().stream()
+                .flatMap(part -> part.nodes().stream())
+                .toList();
+        SetMultimap<TopicRef, String> sinks = HashMultimap.create();
+        for (TopologyNode node : nodes) {
+            flow.addNode(node.name());
+            node.parents().forEach(parent -> flow.putEdge(parent, node.name()));
+            if (node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {
+                sinks.put(fixed.topic(), node.name());
+            }
+        }
+        for (TopologyNode node : nodes) {
+            if (node instanceof SourceNode source) {
+                source.topics().forEach(topic -> sinks.get(topic).forEach(sink -> flow.putEdge(sink, source.name())));
+            }
+        }
+        return flow;
+    }
+
     private static void inherit(SetMultimap<String, String> sources, String node, Collection<String> others) {
         others.forEach(other -> sources.putAll(node, List.copyOf(sources.get(other))));
     }
@@ -98,11 +143,19 @@ final class TimeFlow {
     }
 
     /**
-     * Returns the names of the source nodes whose progress limits the event time of {@code node}: those upstream of it,
-     * and those upstream of nodes with which it shares an expiring store.
+     * Returns the names of the source nodes whose progress limits the expiry of {@code node}'s stores: those upstream of
+     * it, and those upstream of nodes with which it shares an expiring store.
      */
     Set<String> scope(String node) {
         return scopeByNode.get(node);
+    }
+
+    /**
+     * Returns the names of the source nodes whose progress limits the event time of {@code node}: its {@link #scope},
+     * without the topics that it feeds itself. Their watermarks wait for the results that it holds back.
+     */
+    Set<String> clockScope(String node) {
+        return clockScopeByNode.get(node);
     }
 
     /** Returns the names of the source nodes whose records can reach {@code node}. */
