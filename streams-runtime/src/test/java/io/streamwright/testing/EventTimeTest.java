@@ -350,8 +350,8 @@ class EventTimeTest {
         }
 
         for (int second = 0; second < 10; second++) {
-            pipe("new-" + second, NOW_MS + 3_600_000 + 1_000 * second);
-            pipe("old-" + second % 5, NOW_MS + 1_000 * second);
+            pipe("new-" + second, NOW_MS + 3_600_000 + 1_000L * second);
+            pipe("old-" + second % 5, NOW_MS + 1_000L * second);
         }
         assertThat(finals()).isEmpty();
         pipe("old-5", NOW_MS + 60_000);

@@ -1,6 +1,6 @@
 package io.streamwright.task.time;
 
-import static io.streamwright.task.time.UpstreamSample.leadingMs;
+import static io.streamwright.task.time.UpstreamSample.highestPlausible;
 
 import com.google.common.math.LongMath;
 import io.streamwright.task.input.InputQueue;
@@ -98,7 +98,7 @@ final class InputWatermark {
             return; // the sample is older than this task
         }
         writtenMs = Math.min(
-                leadingMs(writers, WriterState::watermarkMs, sample.wallClockMs()),
+                highestPlausible(writers, WriterState::watermarkMs, sample.wallClockMs()),
                 sample.maxTimestamp(queue.partition().topic()));
         neverWritten = writers.stream()
                 .allMatch(writer -> writer.limitMs() == SavedTimes.NONE
@@ -109,7 +109,7 @@ final class InputWatermark {
 
         Mark last = pending.isEmpty() ? applied : pending.getLast();
         long[] limitsMs = new long[queues.size()];
-        long newestInputMs = leadingMs(writers, WriterState::inputTimeMs, sample.wallClockMs());
+        long newestInputMs = highestPlausible(writers, WriterState::inputTimeMs, sample.wallClockMs());
         Arrays.setAll(limitsMs, input -> Math.max(last.limitsMs[input], slowestMs(writers, newestInputMs, input)));
         long fastestMs =
                 writers.stream().mapToLong(WriterState::watermarkMs).max().orElseThrow();

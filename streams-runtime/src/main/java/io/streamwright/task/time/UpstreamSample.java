@@ -47,7 +47,7 @@ record UpstreamSample(
 
     /** Returns the highest plausible timestamp written to a repartition topic; -1 if none is known. */
     long maxTimestamp(String topic) {
-        return leadingMs(writers.getOrDefault(topic, List.of()), WriterState::maxTimestamp, wallClockMs);
+        return highestPlausible(writers.getOrDefault(topic, List.of()), WriterState::maxTimestamp, wallClockMs);
     }
 
     /**
@@ -57,7 +57,7 @@ record UpstreamSample(
      */
     long leadingMs(String topic) {
         return Math.max(
-                leadingMs(writers.getOrDefault(topic, List.of()), WriterState::watermarkMs, wallClockMs),
+                highestPlausible(writers.getOrDefault(topic, List.of()), WriterState::watermarkMs, wallClockMs),
                 LongMath.saturatedSubtract(maxTimestamp(topic), heldBackMs(topic)));
     }
 
@@ -68,10 +68,10 @@ record UpstreamSample(
     }
 
     /**
-     * Returns the highest of the writers' times that other writers and partitions should follow; -1 if there is none. It
-     * ignores implausible times, so that one absurd timestamp affects only the partition that gets the record.
+     * Returns the highest plausible one of the writers' times; -1 if there is none. Other writers and partitions follow
+     * only that, so that one absurd timestamp affects only the partition that gets the record.
      */
-    static long leadingMs(List<WriterState> writers, ToLongFunction<WriterState> time, long wallClockMs) {
+    static long highestPlausible(List<WriterState> writers, ToLongFunction<WriterState> time, long wallClockMs) {
         return writers.stream()
                 .mapToLong(time)
                 .filter(timeMs -> FutureTimestamps.isPlausible(timeMs, wallClockMs))

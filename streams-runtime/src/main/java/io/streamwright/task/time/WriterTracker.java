@@ -135,8 +135,8 @@ final class WriterTracker {
             List<WriterState> states = upstream.getOrDefault(input.topic(), List.of());
             sourcesAtMs = states.stream().mapToLong(WriterState::caughtUpAtMs).reduce(sourcesAtMs, Math::min);
             if (!states.isEmpty()) {
-                watermarkMs =
-                        Math.min(watermarkMs, UpstreamSample.leadingMs(states, WriterState::watermarkMs, wallClockMs));
+                watermarkMs = Math.min(
+                        watermarkMs, UpstreamSample.highestPlausible(states, WriterState::watermarkMs, wallClockMs));
             }
         }
         return new Target(sourcesAtMs, endOffsets, watermarkMs);
