@@ -87,6 +87,7 @@ final class Engine {
                 time,
                 log.topics(),
                 services.clock(),
+                membership::requestRound,
                 sampler);
         Optional<GlobalTask> globalTask = definitions.openGlobal();
         globalTask.ifPresent(task -> cleanup.add(task::close)); // not by its loop, since workers may still be reading

@@ -11,6 +11,7 @@ import io.streamwright.Topology;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
@@ -21,6 +22,7 @@ import io.streamwright.reset.StartingPoint;
 import io.streamwright.state.QueryableStoreTypes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +144,31 @@ final class AddedPartitionsOnKafkaTest {
         start(repaired.build()).close();
 
         assertThat(output()).extracting(ConsumerRecord::value).containsExactly("ab");
+    }
+
+    @Test
+    void inputOfAWatermarkGrows_isReadWithoutWaitingForTheMetadataAge() throws Exception {
+        grow(in, 2);
+        builder.<String, String>stream(in)
+                .repartition(Repartitioned.numberOfPartitions(1))
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofHours(1)))
+                .reduce(String::concat)
+                .toStream((window, value) -> window.key())
+                .to(out);
+        try (StreamsApp app = start(builder.build(), "only", "3600000")) {
+            grow(in, 4);
+            try (TopicWriter<String, String> writer =
+                    TopicWriter.open(harness.log(), in, new StringSerializer(), new StringSerializer(), id)) {
+                writer.write(keyOf(3), "new");
+                writer.commit();
+            }
+
+            await().atMost(AppHarness.LONG)
+                    .untilAsserted(() -> assertThat(output())
+                            .extracting(ConsumerRecord::value)
+                            .containsExactly("new"));
+        }
     }
 
     @Test

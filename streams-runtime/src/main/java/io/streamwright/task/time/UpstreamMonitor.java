@@ -73,6 +73,7 @@ public final class UpstreamMonitor {
     private final TimeSettings settings;
     private final LogTopics topics;
     private final Clock clock;
+    private final AddedPartitions addedPartitions;
     private final @Nullable Executor background;
     private final Map<WatermarkLayout.Writer, WriterTracker> trackers = new HashMap<>();
     private final AtomicBoolean sampling = new AtomicBoolean();
@@ -90,6 +91,7 @@ public final class UpstreamMonitor {
      * Creates a monitor of the event-time progress that the application's tasks commit.
      *
      * @param tasks returns all tasks of the application, as the same list until they change
+     * @param requestRebalance called when an input topic has partitions that no task reads yet
      * @param background runs the offset queries; null if the caller runs them itself by calling {@link #refresh}
      */
     public UpstreamMonitor(
@@ -99,6 +101,7 @@ public final class UpstreamMonitor {
             TimeSettings settings,
             LogTopics topics,
             Clock clock,
+            Runnable requestRebalance,
             @Nullable Executor background) {
         this.topology = topology;
         this.tasks = tasks;
@@ -106,6 +109,7 @@ public final class UpstreamMonitor {
         this.settings = settings;
         this.topics = topics;
         this.clock = clock;
+        this.addedPartitions = new AddedPartitions(topics, requestRebalance);
         this.background = background;
         this.layout = new WatermarkLayout(topology, tasks.get(), applicationId, settings);
     }
@@ -177,6 +181,10 @@ public final class UpstreamMonitor {
         long wallClockMs = clock.nowMs();
         Map<TopicPartition, OffsetAndMetadata> positions = positions(current.partitions());
         Map<TopicPartition, Long> endOffsets = topics.endOffsets(current.partitions());
+        if (addedPartitions.check(current, timeMs)) {
+            sampledAtMs = nowMs();
+            return latest.version() + 1; // no task has seen it, so the application does not count as caught up
+        }
         Map<String, List<WriterState>> writers = new HashMap<>();
         Set<TaskId> throttled = new HashSet<>();
         for (String topic : current.trackedTopics()) {

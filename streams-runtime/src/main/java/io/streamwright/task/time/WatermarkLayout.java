@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -124,6 +125,13 @@ final class WatermarkLayout {
     /** Returns the partitions whose committed and end offsets the {@link UpstreamMonitor} must read. */
     Set<TopicPartition> partitions() {
         return partitions;
+    }
+
+    /** Returns the partition count of each topic among the {@link #partitions} that is not a repartition topic. */
+    Map<String, Integer> sourcePartitionCounts() {
+        return partitions.stream()
+                .filter(partition -> !writers.containsKey(partition.topic()))
+                .collect(Collectors.toMap(TopicPartition::topic, partition -> partition.partition() + 1, Math::max));
     }
 
     /**

@@ -59,6 +59,8 @@ class UpstreamMonitorTest implements Clock {
     private UpstreamMonitor monitor;
     private RuntimeException failure;
     private long commitIntervalMs = 100;
+    private int sourcePartitions = 2;
+    private int rebalances;
     private int samples;
     private long nowMs;
 
@@ -87,6 +89,7 @@ class UpstreamMonitorTest implements Clock {
                 new TimeSettings(true, IDLE_MS, -1, -1, null, commitIntervalMs),
                 topics(),
                 this,
+                () -> rebalances++,
                 Runnable::run);
     }
 
@@ -234,6 +237,7 @@ class UpstreamMonitorTest implements Clock {
     @Test
     void mergedSource_holdsTimeBackUntilItIsIdle_butNeverThrottlesItsOwnTask() {
         var slow = new TopicPartition("slow", 0);
+        sourcePartitions = 1;
         tasks = List.of(
                 new TaskSpec(
                         new TaskId(0, 0), topology.subTopologies().get(0), Map.of(source(0), "source", slow, "source")),
@@ -264,6 +268,26 @@ class UpstreamMonitorTest implements Clock {
         commit(1, 2, 5_000);
 
         assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
+    }
+
+    @Test
+    void partitionWithoutATask_holdsTimeBackUntilTheRebalanceThatItRequests() {
+        commit(0, 1, 900);
+        commit(1, 1, 900);
+        watermarkAfter(0);
+
+        sourcePartitions = 3;
+        commit(0, 2, 5_000);
+        commit(1, 2, 5_000);
+
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
+        assertThat(rebalances).isEqualTo(1);
+        assertThat(monitor.refresh()).isGreaterThan(monitor.latest(nowMs, true).version());
+
+        layOutSources(3);
+        commit(2, 1, 2_000);
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(2_000);
     }
 
     @Test
@@ -371,6 +395,7 @@ class UpstreamMonitorTest implements Clock {
                     samples++;
                     yield committed;
                 }
+                case "partitionCounts" -> Map.of("in", sourcePartitions);
                 case "startOffsets" -> Maps.toMap((Collection<?>) arguments[0], partition -> 0L);
                 case "endOffsets" ->
                     Maps.toMap((Collection<?>) arguments[0], partition -> endOffsets.getOrDefault(partition, 0L));
