@@ -21,6 +21,7 @@ import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.time.EventTime;
+import io.streamwright.task.time.SavedDetail;
 import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.TransactionParticipant;
@@ -76,6 +77,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final Samples latenessMs = new Samples();
 
     private @Nullable RuntimeException restoreFailure;
+    private SavedDetail savedDetail = SavedDetail.ALL;
     private long records;
     private long enforcedRecords;
     private long recordsAtSeal;
@@ -441,14 +443,29 @@ final class RecordPipeline implements TransactionParticipant {
     public Map<TopicPartition, OffsetAndMetadata> consumedOffsets() {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (InputQueue queue : queues.all()) {
-            SavedTimes saved = time.save(queue);
-            context.punctuations().save(saved, records == recordsAtSeal && !context.hasWrites());
-            var metadata =
-                    new CommittedTime(queue.partitionTime(), context.time().closings(), saved);
-            offsets.put(queue.partition(), new OffsetAndMetadata(queue.consumedOffset(), metadata.encode()));
+            offsets.put(queue.partition(), new OffsetAndMetadata(queue.consumedOffset(), metadata(queue)));
             context.stores().notePartitionTime(queue.partition(), queue.partitionTime());
         }
         return offsets;
+    }
+
+    /** Encodes the task's times in as much detail as fits. Once reduced, the detail stays so until the task is reopened. */
+    private String metadata(InputQueue queue) {
+        while (true) {
+            SavedTimes saved = time.save(queue, savedDetail);
+            context.punctuations().save(saved, records == recordsAtSeal && !context.hasWrites());
+            String metadata =
+                    new CommittedTime(queue.partitionTime(), context.time().closings(), saved).encode();
+            if (metadata.length() <= CommittedTime.MAX_LENGTH || savedDetail == SavedDetail.INPUTS_ONLY) {
+                return metadata;
+            }
+            savedDetail = savedDetail == SavedDetail.ALL ? SavedDetail.WITHOUT_OPERATORS : SavedDetail.INPUTS_ONLY;
+            LOG.warn(
+                    "task {} has too many windows or repartition topics to commit all their times, and continues with"
+                            + " detail={}; split its branches with repartition(), see Limits in docs/time.md",
+                    context.environment().taskId(),
+                    savedDetail);
+        }
     }
 
     @Override

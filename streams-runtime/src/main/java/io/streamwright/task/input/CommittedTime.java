@@ -27,6 +27,9 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
     private static final byte VERSION = 2;
     private static final int CLOSING_BYTES = Integer.BYTES + Long.BYTES;
 
+    /** The longest metadata that a broker accepts by default ({@code offset.metadata.max.bytes}). */
+    public static final int MAX_LENGTH = 4_096;
+
     /** No time is known. */
     public static final long UNKNOWN = -1;
 

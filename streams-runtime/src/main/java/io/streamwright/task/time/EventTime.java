@@ -317,12 +317,16 @@ public final class EventTime {
      * Returns the event-time state to save in the committed offset metadata of the partition that {@code queue}
      * buffers.
      */
-    public SavedTimes save(InputQueue queue) {
+    public SavedTimes save(InputQueue queue, SavedDetail detail) {
         SavedTimes saved = new SavedTimes();
         inputs.save(queues.indexOf(queue), saved);
-        clocks.save(saved);
-        floors.save(saved);
-        outputs.values().forEach(output -> output.save(saved));
+        clocks.save(saved, detail == SavedDetail.ALL);
+        if (detail == SavedDetail.ALL) {
+            floors.save(saved);
+        }
+        if (detail != SavedDetail.INPUTS_ONLY) {
+            outputs.values().forEach(output -> output.save(saved));
+        }
         if (taskTime.streamTime() != highestPartitionTime()) {
             saved.put(STREAM_TIME, taskTime.streamTime());
         }

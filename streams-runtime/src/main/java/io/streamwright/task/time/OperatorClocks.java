@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class OperatorClocks {
     private static final long FROZEN_LEAD_MS = Long.MAX_VALUE;
     private static final String PAUSED = "paused";
+    private static final String TIMES_OMITTED = "clocks-omitted";
 
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final Map<String, SharedClock> clocks = new HashMap<>();
@@ -161,11 +162,14 @@ public final class OperatorClocks {
         }
     }
 
-    void save(SavedTimes saved) {
+    void save(SavedTimes saved, boolean withTimes) {
         if (paused) {
             saved.put(PAUSED, 1);
         }
-        clocks.values().forEach(clock -> clock.save(saved));
+        if (!withTimes) {
+            saved.put(TIMES_OMITTED, 1);
+        }
+        clocks.values().forEach(clock -> clock.save(saved, withTimes));
     }
 
     /**
@@ -174,7 +178,8 @@ public final class OperatorClocks {
      */
     void rewind(SavedTimes saved) {
         committed = saved;
-        paused = isPaused(saved);
+        // Clocks without a saved time start from nothing, and must catch up before a late record can reopen a window.
+        paused = isPaused(saved) || areTimesOmitted();
         resuming = paused;
         clocks.clear();
         entries = null;
@@ -182,6 +187,10 @@ public final class OperatorClocks {
             node.clocks.clear();
             node.floorMs = OperatorClock.NONE;
         }
+    }
+
+    private boolean areTimesOmitted() {
+        return committed.get(TIMES_OMITTED) != SavedTimes.NONE;
     }
 
     /** Event time at one node of the topology. */
@@ -359,7 +368,7 @@ public final class OperatorClocks {
             this.lastUser = user;
             this.listener = listener;
             this.observedMs = observedMs;
-            this.timeMs = committed.get(key, observedMs);
+            this.timeMs = committed.get(key, areTimesOmitted() ? NONE : observedMs);
         }
 
         @Override
@@ -430,8 +439,8 @@ public final class OperatorClocks {
          * metadata. The time is omitted if it equals the highest timestamp seen, which the operator's store already
          * has.
          */
-        void save(SavedTimes saved) {
-            if (timeMs != observedMs) {
+        void save(SavedTimes saved, boolean withTime) {
+            if (withTime && timeMs != observedMs) {
                 saved.put(key, timeMs);
             }
             notes.forEach((name, value) -> {
