@@ -9,6 +9,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.EmitStrategy;
+import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.Joined;
 import io.streamwright.kstream.KGroupedStream;
@@ -42,6 +43,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Idle sources, absurd timestamps and late records. */
 class EventTimeTest {
     private static final long NOW_MS = 1_800_000_000_000L;
+
+    // Keys, for topics with two partitions.
+    private static final String IN_PARTITION_0 = "k3";
+    private static final String IN_PARTITION_1 = "k0";
 
     private TopologyTestDriver driver;
 
@@ -377,6 +382,30 @@ class EventTimeTest {
         driver.advanceWallClockTime(ofSeconds(70));
 
         assertThat(finals()).containsExactly("key=2");
+    }
+
+    @Test
+    void resultHeldBehindAFilterInAQuietPartition_isNotLateBehindTheNextRepartition() {
+        var builder = new StreamsBuilder();
+        countByMinute(builder.<String, String>stream("in")
+                .selectKey((key, value) -> value)
+                .repartition()
+                .filter((key, value) -> true)
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(ofSeconds(60)))
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .reduce((first, next) -> first)
+                .toStream()
+                .groupBy((window, value) -> "all", Grouped.with(Serdes.String(), Serdes.String())));
+        start(builder, Map.of("in", 2));
+        driver.commitByHand();
+
+        pipe(IN_PARTITION_1, NOW_MS);
+        IntStream.rangeClosed(1, 3).forEach(step -> pipe(IN_PARTITION_0, NOW_MS + step * 600_000L));
+        driver.commit();
+
+        assertThat(drops("late")).isZero();
+        assertThat(finals()).containsExactly("all=1", "all=1", "all=1");
     }
 
     private void start(int partitions, String... more) {

@@ -92,7 +92,7 @@ public final class EventTime {
         this.monitor = monitor;
         this.layout = monitor.layout();
         this.inputs = new InputTimes(task, this.queues, layout, monitor.settings(), new SavedTimes());
-        this.floors = new InputFloors(task.subtopology(), layout.flow(task), inputs, clocks, this::inputsOf);
+        this.floors = new InputFloors(layout.flow(task), inputs, clocks, this::inputsOf);
         Sets.intersection(layout.flow(task).outputTopics(), layout.trackedTopics())
                 .forEach(topic -> outputs.put(topic, new OutputProgress(topic)));
     }
@@ -124,7 +124,7 @@ public final class EventTime {
     private void followLayout(SavedTimes saved) {
         layout = monitor.layout();
         inputs = new InputTimes(task, queues, layout, monitor.settings(), saved);
-        floors = new InputFloors(task.subtopology(), layout.flow(task), inputs, clocks, this::inputsOf);
+        floors = new InputFloors(layout.flow(task), inputs, clocks, this::inputsOf);
         sample = UpstreamSample.NONE;
         hasOneWriter = queues.stream()
                 .map(queue -> queue.partition().topic())

@@ -1,5 +1,6 @@
 package io.streamwright.task.time;
 
+import com.google.common.math.LongMath;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.OperatorClocks.Node;
 import java.util.Arrays;
@@ -7,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Derives from a task's inputs how far event time has advanced at its {@linkplain OperatorClocks#entries entry nodes},
@@ -14,13 +16,12 @@ import java.util.function.Function;
  * as the watermarks allow.
  *
  * <p>A watermark also reflects records that never reach the node, because a filter, branch or join drops them. Those
- * must not close its windows, so the node's <em>lag</em> is subtracted: the distance from the newest record of the topic
- * to the newest one that has reached the node in any task.
+ * must not close its windows. So the floor stays at or below the newest record that has reached the node in any task, and
+ * trails the watermark by the node's <em>lag</em>: the distance of that record from the newest one that those tasks read.
  *
  * <p>Confined to the task's thread.
  */
 final class InputFloors {
-    private final int subTopology;
     private final TimeFlow flow;
     private final InputTimes inputs;
     private final OperatorClocks clocks;
@@ -28,6 +29,7 @@ final class InputFloors {
     private final Map<Node, Long> appliedMs = new HashMap<>();
 
     private UpstreamSample sample = UpstreamSample.NONE;
+    private UpstreamSample applied = UpstreamSample.NONE;
     private boolean canAdvance;
 
     /**
@@ -35,13 +37,7 @@ final class InputFloors {
      *
      * @param inputsOf returns the indexes of the input partitions that the named source nodes read
      */
-    InputFloors(
-            int subTopology,
-            TimeFlow flow,
-            InputTimes inputs,
-            OperatorClocks clocks,
-            Function<Set<String>, int[]> inputsOf) {
-        this.subTopology = subTopology;
+    InputFloors(TimeFlow flow, InputTimes inputs, OperatorClocks clocks, Function<Set<String>, int[]> inputsOf) {
         this.flow = flow;
         this.inputs = inputs;
         this.clocks = clocks;
@@ -51,7 +47,10 @@ final class InputFloors {
     void update(UpstreamSample latest) {
         sample = latest;
         canAdvance = clocks.entries().stream()
-                .anyMatch(node -> hasLag(node) && floorMs(node) > appliedMs.getOrDefault(node, SavedTimes.NONE));
+                        .anyMatch(node -> hasLag(node) && floorMs(node) > appliedMs.getOrDefault(node, SavedTimes.NONE))
+                || awaitedTopics()
+                        .anyMatch(topic -> sample.readersOf(topic).offsetSum()
+                                > applied.readersOf(topic).offsetSum());
     }
 
     /** Returns whether a floor can rise without a new watermark, because other tasks have caught up. */
@@ -63,6 +62,7 @@ final class InputFloors {
     void advance() {
         clocks.entries().forEach(node -> appliedMs.put(node, floorMs(node)));
         appliedMs.forEach(Node::setEntryFloor);
+        applied = sample;
         canAdvance = false;
     }
 
@@ -71,16 +71,22 @@ final class InputFloors {
         if (!hasLag(node) || !Arrays.stream(own).allMatch(inputs::hasWatermark)) {
             return inputs.floorMs(own);
         }
-        long receivedMs = receivedMs(node);
+        long receivedMs = receivedMs(node, inputs.topic(own[0]));
         if (receivedMs == SavedTimes.NONE) {
             return SavedTimes.NONE;
         }
         int[] scope = inputsOf.apply(flow.clockScope(node.name()));
         return Arrays.stream(scope)
                 .filter(inputs::hasWatermark)
-                .mapToLong(input -> inputs.floorMs(input, scope)
-                        - Math.max(0, sample.maxTimestamp(inputs.topic(input)) - receivedMs))
+                .mapToLong(input -> floorMs(inputs.floorMs(input, scope), inputs.topic(input), receivedMs))
                 .reduce(SavedTimes.NONE, Math::max);
+    }
+
+    private long floorMs(long watermarkMs, String topic, long receivedMs) {
+        long lagMs = Math.max(0, sample.readersOf(topic).partitionTimeMs() - receivedMs);
+        // A watermark passes the topic's newest record if the writers' windows have closed without a result.
+        long beyondRecordsMs = Math.max(0, watermarkMs - sample.maxTimestamp(topic));
+        return Math.min(watermarkMs - lagMs, LongMath.saturatedAdd(receivedMs, beyondRecordsMs));
     }
 
     /**
@@ -95,12 +101,12 @@ final class InputFloors {
     }
 
     /** Uses the committed time even of this task, because a newer one than the sample's would understate the lag. */
-    private long receivedMs(Node node) {
+    private long receivedMs(Node node, String inputTopic) {
         return flow.outputTopics().stream()
                 .filter(topic -> flow.sinksOf(topic).contains(node.name()))
                 .mapToLong(sample::maxTimestamp)
                 .findAny()
-                .orElseGet(() -> sample.committedTimes(subTopology).get(receivedKey(node)));
+                .orElseGet(() -> sample.readersOf(inputTopic).times().get(receivedKey(node)));
     }
 
     /** Adds the highest timestamp that each operator has received to this task's offset metadata, for the other tasks. */
@@ -110,6 +116,34 @@ final class InputFloors {
                 saved.put(receivedKey(node), node.observedMs());
             }
         }
+        awaitedTopics()
+                .forEach(topic ->
+                        saved.put(appliedKey(topic), applied.readersOf(topic).offsetSum()));
+    }
+
+    /**
+     * Returns the input topics whose other readers can release results of this task that downstream tasks wait for. Until
+     * the task has applied their commits, it must not count as idle.
+     */
+    private Stream<String> awaitedTopics() {
+        if (flow.outputTopics().isEmpty() || !clocks.holdsResults()) {
+            return Stream.empty();
+        }
+        return clocks.entries().stream()
+                .filter(this::hasLag)
+                .flatMapToInt(node -> Arrays.stream(inputsOf.apply(flow.clockScope(node.name()))))
+                .distinct()
+                .filter(inputs::hasWatermark)
+                .mapToObj(inputs::topic);
+    }
+
+    /** Returns whether a task that committed {@code saved} had applied a state of a topic's readers, or need not. */
+    static boolean hasApplied(SavedTimes saved, String topic, ReaderState readers) {
+        return saved.get(appliedKey(topic), Long.MAX_VALUE) >= readers.offsetSum();
+    }
+
+    private static String appliedKey(String topic) {
+        return "readers/" + topic;
     }
 
     private static String receivedKey(Node node) {

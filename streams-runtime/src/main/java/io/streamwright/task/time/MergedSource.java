@@ -31,12 +31,14 @@ final class MergedSource {
      *
      * @param task the state of the upstream task, computed from the same offsets
      */
-    WriterState update(long nowMs, WriterState task, OffsetAndMetadata position, long endOffset) {
+    WriterState update(OffsetReading reading, WriterState task) {
+        long nowMs = reading.timeMs();
+        OffsetAndMetadata position = reading.position(partition);
         if (position.offset() != lastOffset) {
             lastOffset = position.offset();
             quietSinceMs = nowMs;
         }
-        long lag = Math.max(0, endOffset - position.offset());
+        long lag = reading.lag(partition);
         if (lag == 0) {
             caughtUpAtMs = nowMs;
         }

@@ -1,5 +1,9 @@
 package io.streamwright.task.time;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
@@ -9,8 +13,6 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
-import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.UpstreamSample.WriterState;
 import io.streamwright.topology.Blueprint;
 import java.util.ArrayList;
@@ -18,7 +20,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -177,10 +178,8 @@ public final class UpstreamMonitor {
             return 0;
         }
         WatermarkLayout current = layout();
-        long timeMs = Math.max(nowMs(), latest.timeMs() + 1);
-        long wallClockMs = clock.nowMs();
-        Map<TopicPartition, OffsetAndMetadata> positions = positions(current.partitions());
-        Map<TopicPartition, Long> endOffsets = topics.endOffsets(current.partitions());
+        OffsetReading reading = read(current);
+        long timeMs = reading.timeMs();
         if (addedPartitions.check(current, timeMs)) {
             sampledAtMs = nowMs();
             return latest.version() + 1; // no task has seen it, so the application does not count as caught up
@@ -192,18 +191,17 @@ public final class UpstreamMonitor {
             List<WriterState> sources = new ArrayList<>();
             for (WatermarkLayout.Writer writer : current.writers(topic)) {
                 WriterTracker tracker = tracker(writer);
-                WriterState state = tracker.update(timeMs, wallClockMs, positions, endOffsets, writers);
+                WriterState state = tracker.update(reading, writers);
                 states.add(state);
-                sources.addAll(
-                        tracker.updateMergedSources(timeMs, state, positions, endOffsets, current.trackedTopics()));
+                sources.addAll(tracker.updateMergedSources(reading, state));
             }
             writers.put(topic, ImmutableList.copyOf(Iterables.concat(states, sources)));
             // Without the sources: a task that paused for one of its own inputs could never read that input.
-            throttled.addAll(tooFarAhead(current, topic, states, backlog(topic::equals, positions, endOffsets)));
+            throttled.addAll(tooFarAhead(current, topic, states, backlog(topic::equals, reading)));
         }
-        long unread = backlog(any -> true, positions, endOffsets);
+        long unread = backlog(any -> true, reading);
         boolean changed = unread != lastUnread
-                || !endOffsets.equals(latest.endOffsets())
+                || !reading.endOffsets().equals(latest.endOffsets())
                 || !limits(writers).equals(limits(latest.writers()));
         lastUnread = unread;
         changedAtMs = changed ? timeMs : changedAtMs;
@@ -213,13 +211,25 @@ public final class UpstreamMonitor {
         sampledAtMs = nowMs();
         latest = new UpstreamSample(
                 timeMs,
-                wallClockMs,
+                reading.wallClockMs(),
                 latest.version() + (changed ? 1 : 0),
-                endOffsets,
+                reading.endOffsets(),
                 writers,
-                readerTimes(current, positions),
+                reading.readers(),
                 throttled);
         return latest.version();
+    }
+
+    private OffsetReading read(WatermarkLayout current) {
+        long timeMs = Math.max(nowMs(), latest.timeMs() + 1);
+        long wallClockMs = clock.nowMs();
+        Map<TopicPartition, OffsetAndMetadata> positions = positions(current.partitions());
+        Map<String, List<OffsetAndMetadata>> byTopic = current.partitions().stream()
+                .filter(partition -> current.trackedTopics().contains(partition.topic()))
+                .collect(groupingBy(TopicPartition::topic, mapping(positions::get, toList())));
+        Map<String, ReaderState> readers =
+                Map.copyOf(Maps.transformValues(byTopic, ofTopic -> ReaderState.of(ofTopic, wallClockMs)));
+        return new OffsetReading(timeMs, wallClockMs, positions, topics.endOffsets(current.partitions()), readers);
     }
 
     private Map<TopicPartition, OffsetAndMetadata> positions(Set<TopicPartition> partitions) {
@@ -228,21 +238,6 @@ public final class UpstreamMonitor {
         topics.startOffsets(neverCommitted)
                 .forEach((partition, offset) -> positions.put(partition, new OffsetAndMetadata(offset)));
         return positions;
-    }
-
-    private static Map<Integer, SavedTimes> readerTimes(
-            WatermarkLayout current, Map<TopicPartition, OffsetAndMetadata> positions) {
-        Map<Integer, SavedTimes> times = new HashMap<>();
-        for (String topic : current.trackedTopics()) {
-            for (TaskSpec reader : current.readers(topic)) {
-                var partition = new TopicPartition(topic, reader.id().partition());
-                String metadata =
-                        Objects.requireNonNull(positions.get(partition)).metadata();
-                times.computeIfAbsent(reader.id().subtopology(), any -> new SavedTimes())
-                        .merge(CommittedTime.decode(metadata).saved());
-            }
-        }
-        return times;
     }
 
     private WriterTracker tracker(WatermarkLayout.Writer writer) {
@@ -271,14 +266,10 @@ public final class UpstreamMonitor {
                 .anyMatch(current::mayThrottle);
     }
 
-    private static long backlog(
-            Predicate<String> topics,
-            Map<TopicPartition, OffsetAndMetadata> positions,
-            Map<TopicPartition, Long> endOffsets) {
-        return endOffsets.entrySet().stream()
-                .filter(end -> topics.test(end.getKey().topic()))
-                .mapToLong(end -> end.getValue()
-                        - Objects.requireNonNull(positions.get(end.getKey())).offset())
+    private static long backlog(Predicate<String> topics, OffsetReading reading) {
+        return reading.endOffsets().keySet().stream()
+                .filter(partition -> topics.test(partition.topic()))
+                .mapToLong(reading::lag)
                 .sum();
     }
 

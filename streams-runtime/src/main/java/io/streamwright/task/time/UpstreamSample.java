@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param endOffsets the end offsets of the tasks' input partitions, read after the progress so that they lie beyond
  *     every record that it covers
  * @param writers by repartition topic, the progress of each task that writes it, and of each {@link MergedSource}
- * @param readerTimes by sub-topology, the highest times that the tasks reading a repartition topic have committed
+ * @param readers by repartition topic, what the tasks that read it have committed
  * @param throttled the tasks that must pause because they are too far ahead of other writers or of their readers
  */
 record UpstreamSample(
@@ -27,7 +27,7 @@ record UpstreamSample(
         long version,
         Map<TopicPartition, Long> endOffsets,
         Map<String, List<WriterState>> writers,
-        Map<Integer, SavedTimes> readerTimes,
+        Map<String, ReaderState> readers,
         Set<TaskId> throttled) {
     /**
      * The placeholder for the time of something that has not happened, such as a task becoming idle. It is less than
@@ -41,8 +41,8 @@ record UpstreamSample(
         return endOffsets.getOrDefault(partition, Long.MAX_VALUE);
     }
 
-    SavedTimes committedTimes(int subTopology) {
-        return readerTimes.getOrDefault(subTopology, new SavedTimes());
+    ReaderState readersOf(String topic) {
+        return readers.getOrDefault(topic, ReaderState.NONE);
     }
 
     /** Returns the highest plausible timestamp written to a repartition topic; -1 if none is known. */

@@ -118,10 +118,6 @@ final class WatermarkLayout {
         return writers.get(topic).stream().anyMatch(writer -> flow(writer.task).mayShiftTimestamps(topic));
     }
 
-    List<TaskSpec> readers(String topic) {
-        return readers.get(topic);
-    }
-
     /** Returns the partitions whose committed and end offsets the {@link UpstreamMonitor} must read. */
     Set<TopicPartition> partitions() {
         return partitions;

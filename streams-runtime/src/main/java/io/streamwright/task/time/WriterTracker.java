@@ -9,10 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +38,8 @@ final class WriterTracker {
 
     private final Map<TopicPartition, MergedSource> mergedSources = new HashMap<>();
 
+    private SavedTimes saved = new SavedTimes();
     private boolean commitsProgress;
-    private boolean paused;
     private long activity = -1;
     private long quietSinceMs;
     private long lastOffsetSum = -1;
@@ -59,22 +56,16 @@ final class WriterTracker {
     /**
      * Returns the upstream task's event-time progress and idleness, updated from newly read offsets.
      *
-     * @param nowMs the monotonic time of the reading
-     * @param positions the committed offset of each partition, or its start offset if none is committed
      * @param upstream by repartition topic, the states of the tasks that write this task's inputs, computed from the
      *     same offsets
      */
-    WriterState update(
-            long nowMs,
-            long wallClockMs,
-            Map<TopicPartition, OffsetAndMetadata> positions,
-            Map<TopicPartition, Long> endOffsets,
-            Map<String, List<WriterState>> upstream) {
-        SavedTimes saved = new SavedTimes();
+    WriterState update(OffsetReading reading, Map<String, List<WriterState>> upstream) {
+        long nowMs = reading.timeMs();
+        saved = new SavedTimes();
         long inputTimeMs = CommittedTime.UNKNOWN;
         long offsetSum = 0;
         for (TopicPartition input : writer.inputs()) {
-            OffsetAndMetadata position = Objects.requireNonNull(positions.get(input));
+            OffsetAndMetadata position = reading.position(input);
             CommittedTime time = CommittedTime.decode(position.metadata());
             saved.merge(time.saved());
             inputTimeMs = Math.max(inputTimeMs, time.partitionTime());
@@ -82,7 +73,6 @@ final class WriterTracker {
         }
         // Kafka Streams and older versions commit no progress. Their partition time stands in for it.
         commitsProgress = progress.load(saved) || inputTimeMs == CommittedTime.UNKNOWN;
-        paused = OperatorClocks.isPaused(saved);
         long newActivity = commitsProgress ? progress.records() : offsetSum;
         if (newActivity != activity) {
             activity = newActivity;
@@ -92,15 +82,11 @@ final class WriterTracker {
             lastOffsetSum = offsetSum;
             lastInputMs = nowMs;
         }
-        pursue(newTarget(nowMs, wallClockMs, endOffsets, upstream), positions);
+        pursue(newTarget(reading, upstream), reading);
         long idleAtMs = WriterState.idleAtMs(caughtUpAtMs, quietSinceMs, idleMs);
-        ToLongFunction<TopicPartition> lag = input -> Math.max(
-                0,
-                endOffsets.getOrDefault(input, 0L)
-                        - Objects.requireNonNull(positions.get(input)).offset());
         TopicPartition laggingInput = Collections.max(
                 writer.inputs(),
-                Comparator.comparingLong(lag).thenComparing(input -> upstream.containsKey(input.topic())));
+                Comparator.comparingLong(reading::lag).thenComparing(input -> upstream.containsKey(input.topic())));
         return new WriterState(
                 writer.task(),
                 commitsProgress ? progress.watermarkMs() : inputTimeMs,
@@ -113,7 +99,7 @@ final class WriterTracker {
                 lastInputMs > idleAtMs,
                 quietSinceMs,
                 laggingInput,
-                lag.applyAsLong(laggingInput));
+                reading.lag(laggingInput));
     }
 
     /** Results that are held back further upstream will reach this task's output as far behind as they are there. */
@@ -124,22 +110,19 @@ final class WriterTracker {
                 .reduce(progress.heldBackMs(), Math::max);
     }
 
-    private Target newTarget(
-            long nowMs,
-            long wallClockMs,
-            Map<TopicPartition, Long> endOffsets,
-            Map<String, List<WriterState>> upstream) {
-        long sourcesAtMs = nowMs;
+    private Target newTarget(OffsetReading reading, Map<String, List<WriterState>> upstream) {
+        long sourcesAtMs = reading.timeMs();
         long watermarkMs = Long.MAX_VALUE;
         for (TopicPartition input : writer.inputs()) {
             List<WriterState> states = upstream.getOrDefault(input.topic(), List.of());
             sourcesAtMs = states.stream().mapToLong(WriterState::caughtUpAtMs).reduce(sourcesAtMs, Math::min);
             if (!states.isEmpty()) {
                 watermarkMs = Math.min(
-                        watermarkMs, UpstreamSample.highestPlausible(states, WriterState::watermarkMs, wallClockMs));
+                        watermarkMs,
+                        UpstreamSample.highestPlausible(states, WriterState::watermarkMs, reading.wallClockMs()));
             }
         }
-        return new Target(sourcesAtMs, endOffsets, watermarkMs);
+        return new Target(sourcesAtMs, reading, watermarkMs);
     }
 
     /**
@@ -147,28 +130,29 @@ final class WriterTracker {
      * current end offsets, so it is compared with earlier ones until it reaches those.
      *
      * @param newest the current end offsets and event time of its input
-     * @param positions the committed offsets
      */
-    private void pursue(Target newest, Map<TopicPartition, OffsetAndMetadata> positions) {
+    private void pursue(Target newest, OffsetReading current) {
         if (target == null) {
             target = newest;
         }
-        Target reached = hasReached(newest, positions) ? newest : target;
-        if (hasReached(reached, positions)) {
+        Target reached = hasReached(newest, current) ? newest : target;
+        if (hasReached(reached, current)) {
             caughtUpAtMs = reached.sourcesAtMs;
             target = newest;
         }
     }
 
-    private boolean hasReached(Target wanted, Map<TopicPartition, OffsetAndMetadata> positions) {
+    private boolean hasReached(Target wanted, OffsetReading current) {
         // A writer without progress may leave a final transaction marker uncommitted.
         long slack = commitsProgress ? 0 : 1;
-        return !paused
+        return !OperatorClocks.isPaused(saved)
                 && progress.inputWatermarkMs() >= wanted.watermarkMs
                 && writer.inputs().stream()
-                        .allMatch(input ->
-                                Objects.requireNonNull(positions.get(input)).offset() + slack
-                                        >= wanted.endOffsets.getOrDefault(input, Long.MAX_VALUE));
+                        .map(TopicPartition::topic)
+                        .allMatch(topic -> InputFloors.hasApplied(
+                                saved, topic, wanted.offsets.readers().getOrDefault(topic, ReaderState.NONE)))
+                && writer.inputs().stream()
+                        .allMatch(input -> current.position(input).offset() + slack >= wanted.offsets.endOffset(input));
     }
 
     /**
@@ -176,26 +160,16 @@ final class WriterTracker {
      * update}, with the same offsets.
      *
      * @param task the result of {@code update}
-     * @param repartitionTopics the topics that are not sources, for which the task's own progress accounts
      */
-    List<WriterState> updateMergedSources(
-            long nowMs,
-            WriterState task,
-            Map<TopicPartition, OffsetAndMetadata> positions,
-            Map<TopicPartition, Long> endOffsets,
-            Set<String> repartitionTopics) {
+    List<WriterState> updateMergedSources(OffsetReading reading, WriterState task) {
         if (writer.inputs().size() == 1 || !commitsProgress) {
             return List.of();
         }
         return writer.inputs().stream()
-                .filter(input -> !repartitionTopics.contains(input.topic()))
+                .filter(input -> !reading.readers().containsKey(input.topic()))
                 .map(input -> mergedSources
                         .computeIfAbsent(input, any -> new MergedSource(input, idleMs))
-                        .update(
-                                nowMs,
-                                task,
-                                Objects.requireNonNull(positions.get(input)),
-                                endOffsets.getOrDefault(input, Long.MAX_VALUE)))
+                        .update(reading, task))
                 .toList();
     }
 
@@ -222,5 +196,5 @@ final class WriterTracker {
      * The end offsets and watermark that a task must reach to have processed all source records that existed at {@code
      * sourcesAtMs}.
      */
-    private record Target(long sourcesAtMs, Map<TopicPartition, Long> endOffsets, long watermarkMs) {}
+    private record Target(long sourcesAtMs, OffsetReading offsets, long watermarkMs) {}
 }
