@@ -408,6 +408,24 @@ class EventTimeTest {
         assertThat(finals()).containsExactly("all=1", "all=1", "all=1");
     }
 
+    @Test
+    void versionedStoreWrittenBeforeTheFirstWatermark_reopens() {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .repartition()
+                .toTable(Materialized.as(Stores.persistentVersionedKeyValueStore("rows", ofSeconds(10))))
+                .toStream()
+                .to("out");
+        start(builder, Map.of("in", 2));
+        pipe("a", NOW_MS);
+
+        driver.crash();
+        driver.restart();
+
+        pipe("b", NOW_MS + 1);
+        assertThat(finals()).containsExactly("a", "b");
+    }
+
     private void start(int partitions, String... more) {
         var builder = new StreamsBuilder();
         countByMinute(builder.<String, String>stream("in").groupBy((key, value) -> value));

@@ -96,7 +96,8 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
         write(VersionedLayout.version(key, timestampMs), VersionedLayout.toStored(value), advanced);
         bytes.put(VersionedLayout.moment(timestampMs, key), VersionedLayout.NOTHING);
         VersionedHeader after = expired(advanced);
-        if (!after.equals(before)) {
+        // Even an unchanged first header is written, because it marks the store as versioned.
+        if (!after.equals(before) || before.equals(VersionedHeader.FRESH)) {
             bytes.put(VersionedHeader.KEY, after.toBytes());
         }
         Long validToMs = nextMs(key, timestampMs);
