@@ -396,7 +396,7 @@ final class NodeContext
     public long currentStreamTimeMs() {
         requireTask("stream time");
         if (node.time().isBuiltIn()) {
-            return task.time().streamTime();
+            return node.time().streamTimeMs(task.time().streamTime());
         }
         // User code may rely on stream time being at least the current record's timestamp, as in Kafka Streams.
         return Math.max(

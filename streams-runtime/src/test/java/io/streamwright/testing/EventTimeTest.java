@@ -426,6 +426,64 @@ class EventTimeTest {
         assertThat(finals()).containsExactly("a", "b");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tombstonesOfExpiredRows_areNotLate(boolean repartitionsAgain) {
+        var builder = new StreamsBuilder();
+        KStream<String, String> changes = expiringRows(builder).toStream().mapValues(row -> "change");
+        countByMinute((repartitionsAgain ? changes.repartition() : changes).groupByKey());
+        start(builder, Map.of("in", 2));
+        driver.commitByHand();
+
+        IntStream.range(0, 10).forEach(row -> pipe("row-" + row, NOW_MS + row * 600_000L));
+        driver.commit();
+
+        assertThat(drops("late")).isZero();
+        assertThat(finals()).as("two for each row but the last").hasSize(18);
+    }
+
+    @Test
+    void rowInAQuietPartition_expiresAlthoughAnotherInputHasStopped() {
+        var builder = new StreamsBuilder();
+        expiringRows(builder)
+                .toStream()
+                .merge(builder.<String, String>stream("other").repartition())
+                .to("out");
+        start(builder, Map.of("in", 2, "other", 2));
+
+        pipe(IN_PARTITION_1, NOW_MS);
+        pipe(IN_PARTITION_0, NOW_MS + 600_000);
+
+        assertThat(finals()).containsExactlyInAnyOrder(IN_PARTITION_1, IN_PARTITION_0, null);
+    }
+
+    private static KTable<String, String> expiringRows(StreamsBuilder builder) {
+        return builder.<String, String>stream("in")
+                .selectKey((key, value) -> value)
+                .toTable(Materialized.<String, String, KeyValueStore<Bytes, byte[]>>as("rows")
+                        .withTimeToLive(Duration.ofMinutes(2)));
+    }
+
+    @Test
+    void join_waitsForResultsThatItsOtherSideStillHoldsBack() {
+        var builder = new StreamsBuilder();
+        var windows = JoinWindows.ofTimeDifferenceWithNoGrace(ofSeconds(10));
+        KStream<String, String> in = builder.<String, String>stream("in").repartition();
+        KStream<String, String> delayed = builder.<String, String>stream("other")
+                .leftJoin(builder.<String, String>stream("empty"), (value, none) -> value, windows.after(ofSeconds(60)))
+                .repartition();
+        in.leftJoin(delayed, (left, right) -> left + "+" + right, windows).to("out");
+        start(builder, Map.of("in", 2, "other", 2, "empty", 2));
+        var other = driver.createInputTopic("other", new StringSerializer(), new StringSerializer());
+
+        for (int step = 0; step < 4; step++) {
+            other.pipeInput("key", "r" + step, NOW_MS + step * 40_000L);
+            pipe("l" + step, NOW_MS + step * 40_000L);
+        }
+
+        assertThat(finals()).containsExactly("l0+r0", "l1+r1");
+    }
+
     private void start(int partitions, String... more) {
         var builder = new StreamsBuilder();
         countByMinute(builder.<String, String>stream("in").groupBy((key, value) -> value));

@@ -68,8 +68,7 @@ public final class StoredTable<K, V> {
         RowExpiry<K> ttl =
                 new RowExpiry<>(context, byTime(store), role.timeToLiveMs().getAsLong());
         StoredTable<K, V> table = new StoredTable<>(context, store, updates, ttl);
-        table.clock =
-                Clocks.open(context, store.name(), OperatorClock.NONE, timeMs -> timeMs, table::deleteExpiredRows);
+        table.clock = Clocks.open(context, store.name(), OperatorClock.NONE, timeMs -> timeMs, table::timeAdvanced);
         context.schedule(EACH_STEP_OF_TIME, PunctuationType.STREAM_TIME, time -> table.deleteExpiredRows());
         return table;
     }
@@ -170,6 +169,11 @@ public final class StoredTable<K, V> {
                 expire(key, ttl, timeMs);
             }
         }
+    }
+
+    private void timeAdvanced() {
+        updates.emitPending(); // first, or a tombstone would replace a cached update that this commit owes
+        deleteExpiredRows();
     }
 
     /** Deletes the rows whose time to live has passed. Returns false if some are left for the next transaction. */

@@ -278,7 +278,7 @@ public final class EventTime {
             }
             floors.advance();
             long nextMs = nextStreamTimeMs();
-            clocks.pass(visitNodes, node -> punctuateNode.accept(node, nextMs));
+            clocks.pass(nextMs, visitNodes, node -> punctuateNode.accept(node, nextMs));
             if (!clocks.isPaused()) {
                 // Only now, or tables with a time to live would drop the results of the pass.
                 taskTime.advance(nextMs);
@@ -296,21 +296,23 @@ public final class EventTime {
 
     private long nextStreamTimeMs() {
         long timeMs = Math.max(taskTime.streamTime(), inputs.streamTimeMs());
-        long floorMs = inputs.floorMs(inputsOf(sources.values()));
+        long floorMs = inputs.taskFloorMs();
         return floorMs == Long.MAX_VALUE ? timeMs : Math.max(timeMs, floorMs);
     }
 
     private void advanceOutput(String topic, OutputProgress output) {
         TimeFlow flow = layout.flow(task);
         int[] feeding = inputsOf(flow.sourcesOf(topic));
-        long heldBackMs = 0;
+        long belowWrittenMs = 0;
+        long belowReceivedMs = 0;
         long floorMs = Long.MAX_VALUE;
         for (String name : flow.sinksOf(topic)) {
             OperatorClocks.Node sink = clocks.node(name);
-            heldBackMs = Math.max(heldBackMs, sink.heldBackMs(output.maxTimestamp()));
+            belowWrittenMs = Math.max(belowWrittenMs, sink.heldBackMs(output.maxTimestamp()));
+            belowReceivedMs = Math.max(belowReceivedMs, sink.heldBackMs(Long.MAX_VALUE));
             floorMs = Math.min(floorMs, sink.floorMs());
         }
-        output.advance(inputs.leadMs(feeding), heldBackMs, floorMs, inputs.watermarkMs(feeding));
+        output.advance(inputs.leadMs(feeding), belowWrittenMs, belowReceivedMs, floorMs, inputs.watermarkMs(feeding));
     }
 
     /**

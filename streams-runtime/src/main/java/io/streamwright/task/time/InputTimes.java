@@ -7,6 +7,7 @@ import io.streamwright.task.input.SavedTimes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,6 +123,17 @@ final class InputTimes {
      */
     long floorMs(int[] inputs) {
         return Arrays.stream(inputs).mapToLong(this::floorMs).min().orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the floor of all inputs together. Among watermarked inputs, an idle one does not hold the others back. */
+    long taskFloorMs() {
+        int[] all = IntStream.range(0, queues.size()).toArray();
+        return advancesWhenIdle || allWatermarks.size() < all.length
+                ? floorMs(all)
+                : Arrays.stream(all)
+                        .mapToLong(input -> floorMs(input, all))
+                        .max()
+                        .orElseThrow();
     }
 
     /** Returns the floor of a watermarked input, as far as the upstream tasks of {@code others} have reached it too. */

@@ -124,9 +124,7 @@ final class InputWatermark {
 
     private void noteFrontier(UpstreamSample sample) {
         long[] frontier = IntStream.range(0, queues.size())
-                .mapToLong(input -> Math.max(
-                        reachedMs(input),
-                        sample.leadingMs(queues.get(input).partition().topic())))
+                .mapToLong(input -> Math.max(reachedMs(input), leadingMs(sample, input)))
                 .toArray();
         if (frontiers.isEmpty()
                 || !Arrays.equals(frontier, frontiers.lastEntry().getValue())) {
@@ -141,9 +139,15 @@ final class InputWatermark {
         }
     }
 
-    /** Returns the event time that the consumed records of an input partition show. */
+    /** Returns the event time that the consumed records of an input partition show for this one. */
     private long reachedMs(int input) {
-        return LongMath.saturatedSubtract(queues.get(input).partitionTime(), input == index ? heldBackMs : 0);
+        return LongMath.saturatedSubtract(queues.get(input).partitionTime(), heldBackMs);
+    }
+
+    /** Returns the event time that the writers of an input partition show for this one. */
+    private long leadingMs(UpstreamSample sample, int input) {
+        long leadingMs = sample.leadingMs(queues.get(input).partition().topic());
+        return input == index ? leadingMs : LongMath.saturatedSubtract(leadingMs, heldBackMs);
     }
 
     private long slowestMs(List<WriterState> writers, long newestInputMs, int input) {

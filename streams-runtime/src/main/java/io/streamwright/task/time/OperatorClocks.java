@@ -46,6 +46,8 @@ public final class OperatorClocks {
     private BooleanSupplier budget = () -> true;
     private Consumer<String> punctuator = node -> {};
     private SavedTimes committed = new SavedTimes();
+    private long passTimeMs;
+    private @Nullable Node advancing;
     private boolean paused;
     private boolean inPass;
     private boolean holdsResults;
@@ -145,10 +147,12 @@ public final class OperatorClocks {
     /**
      * Advances event time through the topology during a commit, and runs the due punctuations of user processors.
      *
+     * @param streamTimeMs the task's stream time after the pass
      * @param visitNodes must call {@link Node#advance} for each node, parents first
      * @param punctuateNode runs the due punctuations of the processor with the given name
      */
-    void pass(Runnable visitNodes, Consumer<String> punctuateNode) {
+    void pass(long streamTimeMs, Runnable visitNodes, Consumer<String> punctuateNode) {
+        passTimeMs = streamTimeMs;
         punctuator = punctuateNode;
         paused = false;
         inPass = true;
@@ -159,6 +163,7 @@ public final class OperatorClocks {
             paused |= clocksAreBehind;
         } finally {
             inPass = false;
+            advancing = null;
         }
     }
 
@@ -257,6 +262,14 @@ public final class OperatorClocks {
         }
 
         /**
+         * Returns the stream time for this node's operator. During its turn in a pass, that is already the time to which
+         * the task advances, so that it expires rows before the operators behind it close their windows.
+         */
+        public long streamTimeMs(long taskTimeMs) {
+            return advancing == this ? Math.max(taskTimeMs, passTimeMs) : taskTimeMs;
+        }
+
+        /**
          * Returns whether the node is a source, a sink or a built-in DSL operator, as opposed to a user's processor.
          */
         public boolean isBuiltIn() {
@@ -329,6 +342,7 @@ public final class OperatorClocks {
                 return;
             }
             floorMs = builtIn ? inputFloorMs() : OperatorClock.NONE;
+            advancing = resuming ? null : this;
             if (!builtIn && !resuming) {
                 punctuator.accept(name);
             }

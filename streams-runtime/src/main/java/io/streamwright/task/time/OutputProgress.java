@@ -33,13 +33,14 @@ public final class OutputProgress {
      *
      * @param leadMs how far the task's input is ahead of its slowest upstream task; subtracted from the highest
      *     timestamp written
-     * @param newHeldBackMs how far below that timestamp results can be that the task's operators still hold back
+     * @param belowWrittenMs how far below that timestamp results can be that the task's operators still hold back
+     * @param belowReceivedMs how far those results can be below the highest timestamp that their operator has received
      * @param floorMs the event time that the sinks have reached even without records; {@code Long.MAX_VALUE} is ignored
      * @param newInputWatermarkMs the event time up to which upstream tasks have written this task's input
      */
-    void advance(long leadMs, long newHeldBackMs, long floorMs, long newInputWatermarkMs) {
-        heldBackMs = newHeldBackMs;
-        watermarkMs = Math.max(watermarkMs, maxTimestamp - Math.max(leadMs, heldBackMs));
+    void advance(long leadMs, long belowWrittenMs, long belowReceivedMs, long floorMs, long newInputWatermarkMs) {
+        heldBackMs = belowReceivedMs;
+        watermarkMs = Math.max(watermarkMs, maxTimestamp - Math.max(leadMs, belowWrittenMs));
         if (floorMs != Long.MAX_VALUE) {
             watermarkMs = Math.max(watermarkMs, floorMs);
         }
@@ -70,7 +71,7 @@ public final class OutputProgress {
         return inputWatermarkMs;
     }
 
-    /** Returns how far below {@link #maxTimestamp} results can be that the task's operators still hold back. */
+    /** Returns the longest delay, in event time, with which the task's operators emit the results that they hold back. */
     long heldBackMs() {
         return heldBackMs;
     }

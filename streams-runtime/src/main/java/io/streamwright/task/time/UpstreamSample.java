@@ -95,8 +95,7 @@ record UpstreamSample(
      *     or {@code inputTimeMs} if it commits no progress
      * @param watermarkMs the event time up to which its output is complete; -1 if it commits no progress
      * @param maxTimestamp the highest timestamp written
-     * @param heldBackMs how far below {@code maxTimestamp} results can be that operators in it or upstream of it
-     *     still hold back
+     * @param heldBackMs the longest delay of the results that operators in it or upstream of it hold back
      * @param caughtUpAtMs the monotonic time up to which it has processed all source records that could reach it
      * @param idleAtMs the latest monotonic time after which it wrote nothing and was caught up for the configured idle
      *     time

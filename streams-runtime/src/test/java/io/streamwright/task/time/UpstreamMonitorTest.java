@@ -362,7 +362,7 @@ class UpstreamMonitorTest implements Clock {
     private void commit(int partition, long records, long timestamp) {
         var progress = new OutputProgress(SHUFFLED.topic());
         LongStream.range(0, records).forEach(record -> progress.written(timestamp));
-        progress.advance(0, 0, SavedTimes.NONE, Long.MAX_VALUE);
+        progress.advance(0, 0, 0, SavedTimes.NONE, Long.MAX_VALUE);
         var saved = new SavedTimes();
         progress.save(saved);
         committed.put(
