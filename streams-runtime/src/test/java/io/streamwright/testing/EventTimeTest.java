@@ -409,6 +409,25 @@ class EventTimeTest {
     }
 
     @Test
+    void taskWithoutAPartitionOfOneInput_advancesWithTheOthers() {
+        var builder = new StreamsBuilder();
+        KStream<String, String> narrow =
+                builder.<String, String>stream("narrow").filter((key, value) -> true);
+        narrow.to("copy");
+        countByMinute(builder.<String, String>stream("in")
+                .selectKey((key, value) -> value)
+                .repartition()
+                .merge(narrow)
+                .groupByKey());
+        start(builder, Map.of("in", 2, "narrow", 1));
+
+        pipe(IN_PARTITION_1, NOW_MS);
+        pipe(IN_PARTITION_0, NOW_MS + 60_000);
+
+        assertThat(finals()).containsExactly(IN_PARTITION_1 + "=1");
+    }
+
+    @Test
     void versionedStoreWrittenBeforeTheFirstWatermark_reopens() {
         var builder = new StreamsBuilder();
         builder.<String, String>stream("in")

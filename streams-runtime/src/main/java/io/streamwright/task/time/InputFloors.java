@@ -46,14 +46,19 @@ final class InputFloors {
 
     void update(UpstreamSample latest) {
         sample = latest;
-        canAdvance = clocks.entries().stream()
-                        .anyMatch(node -> hasLag(node) && floorMs(node) > appliedMs.getOrDefault(node, SavedTimes.NONE))
-                || awaitedTopics()
-                        .anyMatch(topic -> sample.readersOf(topic).offsetSum()
-                                > applied.readersOf(topic).offsetSum());
+        canAdvance = clocks.entries().stream().anyMatch(this::canRise)
+                || awaitedTopics().anyMatch(this::hasNewCommits);
     }
 
-    /** Returns whether a floor can rise without a new watermark, because other tasks have caught up. */
+    private boolean canRise(Node node) {
+        return hasLag(node) && floorMs(node) > appliedMs.getOrDefault(node, SavedTimes.NONE);
+    }
+
+    private boolean hasNewCommits(String topic) {
+        return sample.readersOf(topic).offsetSum() > applied.readersOf(topic).offsetSum();
+    }
+
+    /** Returns whether other tasks have committed records that the floors must follow, even without a new watermark. */
     boolean canAdvance() {
         return canAdvance;
     }
@@ -68,7 +73,7 @@ final class InputFloors {
 
     private long floorMs(Node node) {
         int[] own = inputsOf.apply(flow.upstreamSources(node.name()));
-        if (!hasLag(node) || !Arrays.stream(own).allMatch(inputs::hasWatermark)) {
+        if (own.length == 0 || !hasLag(node) || !Arrays.stream(own).allMatch(inputs::hasWatermark)) {
             return inputs.floorMs(own);
         }
         long receivedMs = receivedMs(node, inputs.topic(own[0]));

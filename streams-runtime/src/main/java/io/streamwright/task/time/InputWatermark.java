@@ -139,12 +139,12 @@ final class InputWatermark {
         }
     }
 
-    /** Returns the event time that the consumed records of an input partition show for this one. */
+    /** Returns the time of an input partition, minus the delay of the results that this one may still get. */
     private long reachedMs(int input) {
         return LongMath.saturatedSubtract(queues.get(input).partitionTime(), heldBackMs);
     }
 
-    /** Returns the event time that the writers of an input partition show for this one. */
+    /** Like {@link #reachedMs}, but for the newest record that was written to any partition of the input's topic. */
     private long leadingMs(UpstreamSample sample, int input) {
         long leadingMs = sample.leadingMs(queues.get(input).partition().topic());
         return input == index ? leadingMs : LongMath.saturatedSubtract(leadingMs, heldBackMs);
