@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class TransactionSimulationTest {
     /** Seeds that once found something, in the protocol or in the simulator. */
-    private static final long[] ONCE_FAILED = {84, 104, 127, 345, 463, 1369, 1697, 1818, 2667, 2753};
+    private static final long[] ONCE_FAILED = {84, 104, 127, 345, 463, 1369, 1697, 1818, 2667, 2753, 238556055745L};
 
     private static final int FRESH_SEEDS = 200;
     private static final int LINES_SHOWN = 60;

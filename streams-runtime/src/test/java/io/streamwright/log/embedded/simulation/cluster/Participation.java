@@ -95,7 +95,9 @@ final class Participation {
                 PartitionState state = Participation.this.partition(id);
                 Decision<PartitionRecord, MarkerOutcome> decision =
                         world.protocol().mark(state, marker, nowMs());
-                world.checks().markerDecided(marker, state, decision);
+                if (!leader.isFenced()) { // otherwise its state may lack earlier markers
+                    world.checks().markerDecided(marker, state, decision);
+                }
                 return new Marked(apply(id, decision, List.of()), decision.outcome());
             }
 

@@ -51,6 +51,11 @@ public final class ShardLeader {
         return active;
     }
 
+    /** Returns whether the log has a newer leader, so that this one's decisions are neither written nor revealed. */
+    boolean isFenced() {
+        return log.isReplaced(this);
+    }
+
     Machines machines() {
         return machines;
     }

@@ -79,7 +79,7 @@ final class ShardLog {
         write.whenDurable.run();
     }
 
-    private boolean isReplaced(ShardLeader leader) {
+    boolean isReplaced(ShardLeader leader) {
         return leader.epoch() < leaderEpoch && world.protocol().logRefusesOldLeaders(shard);
     }
 
