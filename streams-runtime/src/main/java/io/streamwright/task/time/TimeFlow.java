@@ -2,6 +2,7 @@ package io.streamwright.task.time;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import com.google.common.graph.Graph;
 import com.google.common.graph.GraphBuilder;
 import com.google.common.graph.Graphs;
@@ -61,7 +62,7 @@ final class TimeFlow {
         widenScopes(subTopology, timedStores);
         clockScopeByNode.putAll(scopeByNode);
         if (!scopeByNode.equals(sourcesByNode)) {
-            narrowClockScopes(topology);
+            narrowClockScopes(subTopology, topology);
         }
         this.buffersInMemory = timedStores.stream().anyMatch(TimeFlow::isInMemory);
         this.usesTime = !timedStores.isEmpty() || !behindUserCode.isEmpty();
@@ -88,13 +89,20 @@ final class TimeFlow {
         } while (scopeByNode.size() > sizeBefore);
     }
 
-    private void narrowClockScopes(Blueprint topology) {
+    private void narrowClockScopes(SubTopology subTopology, Blueprint topology) {
         Traverser<String> upstream = Traverser.forGraph(Graphs.transpose(dataFlow(topology)));
         for (String source : Set.copyOf(scopeByNode.values())) {
             for (String feeder : upstream.breadthFirst(source)) {
                 if (!sourcesByNode.containsEntry(feeder, source)) {
                     clockScopeByNode.remove(feeder, source);
                 }
+            }
+        }
+        // Otherwise two branches of one table would each wait for the topic that the other feeds.
+        for (TopologyNode node : subTopology.nodes()) {
+            for (String parent : node.parents()) {
+                Set<String> ignored = Sets.difference(scope(parent), clockScope(parent));
+                clockScope(node.name()).removeAll(Set.copyOf(Sets.difference(ignored, upstreamSources(node.name()))));
             }
         }
     }
@@ -152,7 +160,7 @@ final class TimeFlow {
 
     /**
      * Returns the names of the source nodes whose progress limits the event time of {@code node}: its {@link #scope},
-     * without the topics that it feeds itself. Their watermarks wait for the results that it holds back.
+     * without the topics that it or an ancestor with that scope feeds. Their watermarks wait for held results.
      */
     Set<String> clockScope(String node) {
         return clockScopeByNode.get(node);

@@ -13,13 +13,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class BatchOracleTest {
     private static final long QUICK_SEEDS = 150;
+    private static final long[] ONCE_FAILED = {436, 1570};
 
     static LongStream seeds() {
         Long only = Long.getLong("oracle.seed");
         long first = Long.getLong("oracle.first", 0);
         return only != null
                 ? LongStream.of(only)
-                : LongStream.range(first, first + Long.getLong("oracle.seeds", QUICK_SEEDS));
+                : LongStream.concat(
+                                LongStream.of(ONCE_FAILED),
+                                LongStream.range(first, first + Long.getLong("oracle.seeds", QUICK_SEEDS)))
+                        .distinct();
     }
 
     @ParameterizedTest(name = "seed={0}")
