@@ -16,9 +16,7 @@ import io.streamwright.kstream.Produced;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.processor.StreamPartitioner;
-import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
-import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.Record;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -172,7 +170,7 @@ final class RefusedOutputTest {
         harness.write("in", "a", "1", "b", "1", "b", "2", "c", "1");
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("in")
-                .processValues(CommitsAfterC::new)
+                .processValues(() -> new CommitsAfterKey("c"))
                 .groupByKey()
                 .count(Materialized.as("counts"))
                 .toStream()
@@ -247,17 +245,6 @@ final class RefusedOutputTest {
         public void process(Record<String, String> record) {
             for (String value : List.of("1", "2", "3")) {
                 context().forward(record.withValue(value));
-            }
-        }
-    }
-
-    /** Requests a commit after the record with key "c". */
-    private static final class CommitsAfterC extends ContextualFixedKeyProcessor<String, String, String> {
-        @Override
-        public void process(FixedKeyRecord<String, String> record) {
-            context().forward(record);
-            if (record.key().equals("c")) {
-                context().commit();
             }
         }
     }

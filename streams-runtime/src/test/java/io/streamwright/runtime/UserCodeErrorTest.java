@@ -13,8 +13,6 @@ import io.streamwright.errors.InvalidConfigurationTransactionException;
 import io.streamwright.errors.ProducerRefreshMetadataRetriableTransactionException;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.kstream.Named;
-import io.streamwright.processor.api.ContextualFixedKeyProcessor;
-import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
@@ -123,19 +121,8 @@ class UserCodeErrorTest {
                             return present;
                         },
                         Named.as("failing"))
-                .processValues(CommitsAfterC::new)
+                .processValues(() -> new CommitsAfterKey("c"))
                 .to("out");
         return builder.build();
-    }
-
-    /** Requests a commit after the record with key "c". */
-    private static final class CommitsAfterC extends ContextualFixedKeyProcessor<String, String, String> {
-        @Override
-        public void process(FixedKeyRecord<String, String> record) {
-            context().forward(record);
-            if (record.key().equals("c")) {
-                context().commit();
-            }
-        }
     }
 }
