@@ -461,10 +461,13 @@ final class RecordPipeline implements TransactionParticipant {
             }
             savedDetail = savedDetail == SavedDetail.ALL ? SavedDetail.WITHOUT_OPERATORS : SavedDetail.INPUTS_ONLY;
             LOG.warn(
-                    "task {} has too many windows or repartition topics to commit all their times, and continues with"
-                            + " detail={}; split its branches with repartition(), see Limits in docs/time.md",
+                    "task {} omits {} from its offset metadata, which would exceed {} bytes; move some of its branches to"
+                            + " another sub-topology, see Limits in docs/time.md",
                     context.environment().taskId(),
-                    savedDetail);
+                    savedDetail == SavedDetail.INPUTS_ONLY
+                            ? "the watermarks of its outputs"
+                            : "the times of its operators",
+                    CommittedTime.MAX_LENGTH);
         }
     }
 

@@ -160,7 +160,8 @@ final class TimeFlow {
 
     /**
      * Returns the names of the source nodes whose progress limits the event time of {@code node}: its {@link #scope},
-     * without the topics that it or an ancestor with that scope feeds. Their watermarks wait for held results.
+     * without the repartition topics that it feeds, or that one of its ancestors ignores. Their watermarks wait
+     * for the node's own results, so waiting for them would stop time.
      */
     Set<String> clockScope(String node) {
         return clockScopeByNode.get(node);
