@@ -11,6 +11,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.topics.RepartitionPurge;
 import io.streamwright.runtime.topics.TopicSetup;
+import io.streamwright.store.Restorer;
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
@@ -129,7 +130,7 @@ final class Engine {
      * @param events passes the results of the task's asynchronous transaction calls, such as commits, to the worker
      *     thread
      */
-    Task createTask(TaskSpec spec, TaskInput input, Consumer<TransactionEvent> events) {
+    Task createTask(TaskSpec spec, TaskInput input, Restorer restorer, Consumer<TransactionEvent> events) {
         TaskId id = spec.id();
         TransactionResources resources = new TransactionResources(
                 id,
@@ -141,7 +142,7 @@ final class Engine {
                         writerLoad(spec),
                         WriterOptions.Completion.DECIDED),
                 membership,
-                services.restoreReports(),
+                restorer,
                 settings.workers().errors());
         return new Task(
                 definitions.definition(spec, globalStores()),
@@ -183,6 +184,11 @@ final class Engine {
         // New partitions and matching topics add tasks, with higher partition numbers.
         int writers = Math.max(initialTasks, spec.id().partition() + 1);
         return new WriterLoad(writers, sinkTopics, changelogs, hasDynamicTopics);
+    }
+
+    /** Creates the restorer for the tasks of one worker. */
+    Restorer createRestorer() {
+        return new Restorer(log, services.restoreReports());
     }
 
     /** Creates a purger for the consumed records of repartition topics. */

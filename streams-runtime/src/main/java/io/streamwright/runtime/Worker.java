@@ -14,6 +14,7 @@ import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.runtime.topics.RepartitionPurge;
+import io.streamwright.store.Restorer;
 import io.streamwright.task.Task;
 import io.streamwright.task.TaskFailure;
 import io.streamwright.task.TaskStatus;
@@ -72,6 +73,7 @@ final class Worker {
     private final String name;
     private final Engine engine;
     private final LogReader reader;
+    private final Restorer restorer;
     private final AppServices services;
     private final WorkerSettings settings;
     private final RunLoop loop;
@@ -129,6 +131,7 @@ final class Worker {
         this.services = engine.services();
         this.settings = services.settings().workers();
         this.reader = engine.log().openReader(ReaderOptions.DEFAULT);
+        this.restorer = engine.createRestorer();
         this.loop = new RunLoop(name, services.supervisor());
         this.paused = new PausedInputs(reader);
         this.purge = engine.createPurge();
@@ -263,6 +266,7 @@ final class Worker {
         Task task = engine.createTask(
                 spec,
                 new WorkerInput(reader),
+                restorer,
                 event -> mailbox.post(() -> ifOpen(id, open -> open.on(event, nowMs()))));
         ScheduledTask scheduled;
         try {

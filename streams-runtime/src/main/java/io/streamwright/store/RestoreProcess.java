@@ -6,6 +6,8 @@ import io.streamwright.store.changelog.RestoreProgress;
 import io.streamwright.store.changelog.RestoreTracker;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
  * Restores the stores of an active task to the end of their changelogs. It must start after the task has fenced the
@@ -17,6 +19,7 @@ public final class RestoreProcess implements AutoCloseable {
     private final TaskStores stores;
     private final RestoreTracker tracker;
     private final ChangelogFollower follower;
+    private Future<?> prerequisite = CompletableFuture.completedFuture(null);
 
     private RestoreProcess(LogClient log, TaskStores stores, RestoreProgress progress) {
         this.stores = stores;
@@ -42,6 +45,21 @@ public final class RestoreProcess implements AutoCloseable {
             throw e;
         }
         return process;
+    }
+
+    RestoreProcess after(Future<?> other) {
+        prerequisite = other;
+        return this;
+    }
+
+    /** Returns whether {@link #step} has nothing to do until the log responds. */
+    public boolean isWaiting() {
+        return follower.isCaughtUp() && !prerequisite.isDone();
+    }
+
+    /** Applies at most one poll of changelog records, and returns whether the process is complete. */
+    public boolean step() {
+        return step(Duration.ZERO) && prerequisite.isDone();
     }
 
     /** Applies at most one poll of changelog records, and returns whether all stores are fully restored. */

@@ -24,7 +24,6 @@ import io.streamwright.loop.LastSteps;
 import io.streamwright.store.RestoreProcess;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.changelog.ListenerFailedException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +55,6 @@ public final class TaskTransaction {
     private static final Logger LOG = LoggerFactory.getLogger(TaskTransaction.class);
     private static final long AT_ONCE = Long.MIN_VALUE;
     private static final long NEVER = Long.MAX_VALUE;
-    private static final long BLOCKED_RESTORE_BACKOFF_MS = 10;
 
     private final TransactionResources resources;
     private final TaskStores stores;
@@ -177,7 +175,8 @@ public final class TaskTransaction {
      */
     public long nextStepMs() {
         return switch (state) {
-            case REINITIALIZING, RESTORING, COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs;
+            case REINITIALIZING, COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs;
+            case RESTORING -> requireNonNull(restore).isWaiting() ? NEVER : AT_ONCE;
             case COMMITTING, ABORTING -> calledAtMs + resources.errors().requestTimeoutMs();
             case OPENING, REWINDING, IDLE, OPEN, CLOSED -> NEVER;
         };
@@ -537,7 +536,7 @@ public final class TaskTransaction {
             }
 
             stores.view().catchUpTo(positions(offsets));
-            restore = RestoreProcess.start(resources.log(), stores, resources.restoreProgress());
+            restore = resources.restorer().start(stores, participant.prepareRewind(offsets));
             moveTo(RESTORING);
         } catch (Throwable e) {
             openFailed(e, LogCall.OPEN, nowMs);
@@ -583,9 +582,7 @@ public final class TaskTransaction {
 
     private void restore(long nowMs) {
         try {
-            RestoreProcess process = requireNonNull(restore);
-            if (!process.step(Duration.ZERO)) {
-                notBeforeMs = process.waitingFor().isPresent() ? nowMs + BLOCKED_RESTORE_BACKOFF_MS : AT_ONCE;
+            if (!requireNonNull(restore).step()) {
                 return;
             }
         } catch (RuntimeException e) {

@@ -2,6 +2,8 @@ package io.streamwright.transaction;
 
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -62,6 +64,14 @@ public interface TransactionParticipant {
 
     /** Closes the open processors. {@link #rewind} recreates them. */
     void closeProcessors();
+
+    /**
+     * Starts the lookups that {@link #rewind} needs, so that it does not block once the result is done. A failed lookup
+     * is thrown by {@code rewind}.
+     */
+    default Future<?> prepareRewind(Map<TopicPartition, OffsetAndMetadata> committed) {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /**
      * Seeks to the committed offsets, discards buffered input, restores time and recreates the processors.

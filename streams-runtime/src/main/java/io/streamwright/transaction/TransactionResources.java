@@ -4,7 +4,7 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.processor.TaskId;
-import io.streamwright.store.changelog.RestoreProgress;
+import io.streamwright.store.Restorer;
 
 /**
  * The dependencies of a task's transactions.
@@ -17,5 +17,5 @@ public record TransactionResources(
         LogClient log,
         WriterOptions writer,
         GroupMembership membership,
-        RestoreProgress restoreProgress,
+        Restorer restorer,
         ErrorRules errors) {}

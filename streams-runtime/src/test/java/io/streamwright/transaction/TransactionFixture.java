@@ -10,6 +10,7 @@ import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Jitter;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TaskId;
+import io.streamwright.store.Restorer;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.store.changelog.RestoreProgress;
@@ -54,7 +55,7 @@ abstract class TransactionFixture {
                         log,
                         new WriterOptions("app-0_0", Duration.ofSeconds(10), Duration.ofSeconds(1)),
                         log,
-                        RestoreProgress.NONE,
+                        new Restorer(log, RestoreProgress.NONE),
                         new ErrorRules(
                                 ErrorClassifier.standard(),
                                 context -> handler.handle(context),
