@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.streamwright.log.LogRecord;
 import io.streamwright.metrics.DropSite;
+import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.DropReason;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class Drops {
+final class Drops implements TransactionalState {
     private static final int FIRST_WARNINGS = 5;
     private static final long WARNING_INTERVAL_MS = 60_000;
     private static final String HEADER_PREFIX = "__streams.errors.";
@@ -90,7 +91,8 @@ final class Drops {
         headers.add(HEADER_PREFIX + name, value.toString().getBytes(UTF_8));
     }
 
-    void rewound() {
+    @Override
+    public void rewound() {
         lastWritten = null;
     }
 

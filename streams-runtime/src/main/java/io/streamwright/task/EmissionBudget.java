@@ -1,6 +1,5 @@
 package io.streamwright.task;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -13,26 +12,19 @@ final class EmissionBudget {
     private static final int MAX_RESULTS = 10_000;
     private static final long MAX_DURATION_MS = 1_000;
 
-    /**
-     * The number of results that operators may emit before a full cache or output buffer postpones the rest to the next
-     * transaction. This keeps ordinary, small output in order.
-     */
-    private static final int SMALL_EMISSION = 64;
-
     private final long maxDurationMs;
     private final LongSupplier clockMs;
     private final TransactionSize size;
-    private final BooleanSupplier buffersAreFull;
+    private final TransactionLimits limits;
 
     private int results;
     private long startMs;
 
-    EmissionBudget(
-            long transactionTimeoutMs, LongSupplier clockMs, TransactionSize size, BooleanSupplier buffersAreFull) {
+    EmissionBudget(long transactionTimeoutMs, LongSupplier clockMs, TransactionSize size, TransactionLimits limits) {
         this.maxDurationMs = Math.min(MAX_DURATION_MS, transactionTimeoutMs / 10);
         this.clockMs = clockMs;
         this.size = size;
-        this.buffersAreFull = buffersAreFull;
+        this.limits = limits;
     }
 
     void renew() {
@@ -47,9 +39,8 @@ final class EmissionBudget {
         if (results == 0) {
             startMs = clockMs.getAsLong();
         } else if (results >= MAX_RESULTS
-                || size.isFull()
-                || clockMs.getAsLong() - startMs > maxDurationMs
-                || (results >= SMALL_EMISSION && buffersAreFull.getAsBoolean())) {
+                || limits.pausesEmission(results)
+                || clockMs.getAsLong() - startMs > maxDurationMs) {
             return false;
         }
         results++;

@@ -4,6 +4,7 @@ import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
 import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.rollback.TransactionalState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class Punctuations {
+final class Punctuations implements TransactionalState {
     /**
      * The maximum number of punctuations whose due times are saved in the committed offset metadata, which has a size
      * limit.
@@ -126,7 +127,8 @@ final class Punctuations {
      * Takes a snapshot of the punctuations' due times when a commit starts, because the next transaction may advance
      * them before that commit completes.
      */
-    void seal() {
+    @Override
+    public void sealed() {
         sealedDueTimes = new HashMap<>();
         for (Schedule schedule : schedules) {
             sealedDueTimes.put(schedule.key, schedule.dueMs);
@@ -134,12 +136,17 @@ final class Punctuations {
     }
 
     /**
-     * Notes a successful commit: from now on, a rollback returns the punctuations to the due times that {@link #seal}
+     * Notes a successful commit: from now on, a rollback returns the punctuations to the due times that {@link #sealed}
      * captured when that commit started.
      */
-    void commit() {
+    @Override
+    public void committed() {
         committedDueTimes = sealedDueTimes;
     }
+
+    /** Does nothing: the schedules end when their processors close, and {@link #restore} recreates them. */
+    @Override
+    public void rewound() {}
 
     /** Initializes the processors, whose schedules continue from the committed due times. */
     void restore(SavedTimes committed, Runnable initProcessors) {

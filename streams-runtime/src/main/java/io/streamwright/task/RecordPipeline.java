@@ -20,6 +20,7 @@ import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TaskInputs;
+import io.streamwright.task.rollback.RollbackRegistry;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.task.time.SavedDetail;
 import io.streamwright.task.time.UpstreamMonitor;
@@ -61,7 +62,6 @@ final class RecordPipeline implements TransactionParticipant {
     private static final int FAST_CLOCK_STRIDE = 8;
 
     private final TaskContext context;
-    private final TaskSettings settings;
     private final RecordFaults faults;
     private final ProcessorGraph graph;
     private final TaskInputs inputs;
@@ -71,6 +71,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final PoisonSearch search;
     private final TransactionSize size;
     private final CacheLimit cacheLimit;
+    private final TransactionLimits limits;
     private final List<StoreFeed> restoringFeeds;
     private final SampledTimer punctuations = new SampledTimer();
     private final Sampler taken = new Sampler();
@@ -93,14 +94,16 @@ final class RecordPipeline implements TransactionParticipant {
             TaskInputs inputs,
             UpstreamMonitor upstream) {
         this.context = context;
-        this.settings = settings;
         this.graph = graph;
-        this.faults = faults;
+        RollbackRegistry rollback = context.rollback();
+        this.faults = rollback.register(faults);
         this.inputs = inputs;
         this.queues = inputs.queues();
-        this.search = new PoisonSearch(context.environment().taskId());
-        this.size = new TransactionSize(settings.transactionTimeoutMs(), context.environment()::monotonicMs);
+        this.search = rollback.register(new PoisonSearch(context.environment().taskId()));
+        this.size = rollback.register(
+                new TransactionSize(settings.transactionTimeoutMs(), context.environment()::monotonicMs));
         this.cacheLimit = new CacheLimit(settings.transactionTimeoutMs(), settings.commitIntervalMs());
+        this.limits = new TransactionLimits(context, settings, faults, search, size, cacheLimit);
         this.restoringFeeds = restoringFeeds(definition, settings);
         this.time = new EventTime(
                 context.environment().taskId(),
@@ -110,11 +113,8 @@ final class RecordPipeline implements TransactionParticipant {
                 context.time(),
                 context.clocks(),
                 upstream);
-        this.emissions = new EmissionBudget(
-                settings.transactionTimeoutMs(),
-                context.environment()::monotonicMs,
-                size,
-                () -> isHeldOutputFull() || context.cachedUpdates() >= cacheLimit.maxUpdates());
+        this.emissions =
+                new EmissionBudget(settings.transactionTimeoutMs(), context.environment()::monotonicMs, size, limits);
         time.forEachSink((sink, progress) -> graph.sink(sink).reportTo(progress));
         context.clocks().limitEmissions(emissions::takeResult);
     }
@@ -193,31 +193,8 @@ final class RecordPipeline implements TransactionParticipant {
         stores.publishMetrics(task);
     }
 
-    /** Returns whether the transaction must commit before it takes another record. */
-    boolean isFull() {
-        long maxBytes = settings.uncommittedMaxBytes();
-        return context.isCommitRequested()
-                || search.isFull()
-                || size.isFull()
-                || isHeldOutputFull()
-                || (maxBytes >= 0 && context.stores().uncommittedBytes() > maxBytes);
-    }
-
-    /**
-     * Returns whether the task may process more records while its previous transaction is still committing. After a
-     * failure transactions run one at a time, so that attempts are counted exactly and an abort points to the records
-     * of one transaction.
-     */
-    boolean mayOverlap() {
-        return !isFull()
-                && !size.buffersOutput()
-                && !search.isActive()
-                && !faults.hasFailedSinceCommit()
-                && !context.stores().needsRebuild();
-    }
-
-    private boolean isHeldOutputFull() {
-        return context.heldOutput().bytes() > settings.heldOutputMaxBytes();
+    TransactionLimits limits() {
+        return limits;
     }
 
     /** Returns whether {@link #process} has anything to do. */
@@ -261,7 +238,7 @@ final class RecordPipeline implements TransactionParticipant {
                             this::punctuate);
         }
         int clockStride = 1;
-        while (!time.blocksInput() && processBatch(nowMs, deadlineMs, clockStride) && !isFull()) {
+        while (!time.blocksInput() && processBatch(nowMs, deadlineMs, clockStride) && !limits.isFull()) {
             clockStride = FAST_CLOCK_STRIDE;
         }
         if (context.clocks().isPaused()) {
@@ -299,15 +276,11 @@ final class RecordPipeline implements TransactionParticipant {
             if (nonEmptyQueues < allQueues) {
                 enforcedRecords++;
             }
-            if (context.cachedUpdates() >= cacheLimit.maxUpdates()) {
+            if (limits.isCacheFull()) {
                 flush(graph::flushCaches);
                 return false;
             }
-            if (context.isCommitRequested()
-                    || context.clocks().isPaused()
-                    || search.isFull()
-                    || size.isFull()
-                    || isHeldOutputFull()) {
+            if (limits.endsBatch()) {
                 return false;
             }
             if (--untilClock == 0) {
@@ -488,22 +461,15 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public void sealed(Map<TopicPartition, Long> offsets) {
-        context.punctuations().seal();
+        context.rollback().sealed();
+        context.transactionBeginsAt(offsets);
         recordsAtSeal = records;
         hasInitWrites = false;
-        search.sealed();
-        size.sealed();
-        context.transactionBeginsAt(offsets);
-        context.clearCommitRequest();
-        context.heldOutput().hold();
     }
 
     @Override
     public void committed() {
-        context.punctuations().commit();
-        search.committed();
-        size.committed();
-        faults.committed();
+        context.rollback().committed();
     }
 
     @Override
@@ -524,15 +490,8 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public void rewind(Map<TopicPartition, OffsetAndMetadata> committed) {
-        search.rewound();
-        size.rewound();
-        context.clearCachedUpdates();
-        faults.rewound();
         restoringFeeds.forEach(StoreFeed::close); // restoration has finished
-        context.time().restart();
-        context.drops().rewound();
-        context.clearCommitRequest();
-        context.heldOutput().discard();
+        context.rollback().rewound();
         Map<TopicPartition, Long> offsets = new HashMap<>();
         SavedTimes saved = new SavedTimes();
         for (InputQueue queue : queues.all()) {

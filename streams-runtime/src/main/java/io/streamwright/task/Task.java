@@ -276,7 +276,7 @@ public final class Task {
     }
 
     private boolean mayProcess() {
-        return transaction.isReady() || (transaction.isCommitting() && pipeline.mayOverlap());
+        return transaction.isReady() || (transaction.isCommitting() && pipeline.limits().mayOverlap());
     }
 
     /**
@@ -295,7 +295,7 @@ public final class Task {
                     nowMs);
             return true;
         }
-        if (pipeline.isFull()) {
+        if (pipeline.limits().isFull()) {
             transaction.commit(nowMs);
             return true;
         }

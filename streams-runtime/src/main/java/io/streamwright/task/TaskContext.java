@@ -7,6 +7,8 @@ import io.streamwright.store.TaskStores;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.output.HeldOutput;
+import io.streamwright.task.rollback.RollbackRegistry;
+import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.task.time.FutureTimestamps;
 import io.streamwright.task.time.OperatorClocks;
 import io.streamwright.task.time.TimeSettings;
@@ -25,17 +27,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class TaskContext {
+final class TaskContext implements TransactionalState {
     private final TaskEnvironment environment;
+    private final RollbackRegistry rollback = new RollbackRegistry();
     private final Cursor cursor = new Cursor();
     private final TaskStores stores;
     private final OperatorClocks clocks;
     private final Drops drops;
     private final long maxAheadMs;
     private final SubTopology subTopology;
-    private final HeldOutput heldOutput = new HeldOutput();
-    private final TaskTime time = new TaskTime();
-    private final Punctuations punctuations = new Punctuations();
+    private final HeldOutput heldOutput = rollback.register(new HeldOutput());
+    private final TaskTime time = rollback.register(new TaskTime());
+    private final Punctuations punctuations = rollback.register(new Punctuations());
     private final TaskDefinition.GlobalStores globals;
     private final Map<String, Optional<StateStore>> readGlobals = new HashMap<>();
     private boolean commitRequested;
@@ -57,14 +60,19 @@ final class TaskContext {
         this.environment = environment;
         this.subTopology = subTopology;
         this.clocks = new OperatorClocks(subTopology);
-        this.drops = new Drops(timeSettings.lateRecordsTopic(), environment::monotonicMs);
+        this.drops = rollback.register(new Drops(timeSettings.lateRecordsTopic(), environment::monotonicMs));
         this.maxAheadMs = timeSettings.maxAheadMs();
         this.globals = globals;
         this.stores = openStores.apply(cursor);
+        rollback.register(this);
     }
 
     TaskEnvironment environment() {
         return environment;
+    }
+
+    RollbackRegistry rollback() {
+        return rollback;
     }
 
     Cursor cursor() {
@@ -167,7 +175,6 @@ final class TaskContext {
 
     /** Marks the start of the next transaction, given its first offset in each input partition. */
     void transactionBeginsAt(Map<TopicPartition, Long> startOffsets) {
-        hasOutput = false;
         transactionId = new TransactionId(environment.taskId(), startOffsets);
     }
 
@@ -188,7 +195,16 @@ final class TaskContext {
         return commitRequested;
     }
 
-    void clearCommitRequest() {
+    @Override
+    public void sealed() {
         commitRequested = false;
+        hasOutput = false;
+    }
+
+    @Override
+    public void rewound() {
+        commitRequested = false;
+        hasOutput = false;
+        cachedUpdates = 0;
     }
 }

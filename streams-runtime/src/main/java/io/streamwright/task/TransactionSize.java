@@ -1,5 +1,6 @@
 package io.streamwright.task;
 
+import io.streamwright.task.rollback.TransactionalState;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,7 +17,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Confined to the task's thread.
  */
-final class TransactionSize {
+final class TransactionSize implements TransactionalState {
     private static final int SHRINK_FACTOR = 8;
     private static final long MAX_RECORDS_AFTER_REPEATED_TIMEOUT = 16;
     private static final long NOT_YET = Long.MAX_VALUE;
@@ -81,12 +82,14 @@ final class TransactionSize {
         writingSinceMs = Math.min(writingSinceMs, commitStartedMs);
     }
 
-    void sealed() {
+    @Override
+    public void sealed() {
         sealedRecords = openRecords;
         openRecords = 0;
     }
 
-    void committed() {
+    @Override
+    public void committed() {
         if (sealedRecords >= maxRecords) {
             long commitMs = clockMs.getAsLong() - commitStartedMs;
             if (commitMs < timeoutMs / 4) {
@@ -126,7 +129,8 @@ final class TransactionSize {
         return differs;
     }
 
-    void rewound() {
+    @Override
+    public void rewound() {
         openRecords = 0;
         sealedRecords = 0;
         writingSinceMs = NOT_YET;

@@ -43,11 +43,12 @@ final class PackageMap {
             store         : PUBLIC topology loop metrics log
             store.rocksdb : PUBLIC topology loop lock rocksdb metrics log store
             transaction   : PUBLIC topology loop metrics log store
-            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time
-            task.input    : PUBLIC loop log
+            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback
+            task.rollback :
+            task.input    : PUBLIC loop log task.rollback
             task.time     : PUBLIC topology loop log assign task.input
-            task.output   : PUBLIC log transaction
-            task.fault    : PUBLIC loop log transaction task.input task.output
+            task.output   : PUBLIC log transaction task.rollback
+            task.fault    : PUBLIC loop log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
             runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time

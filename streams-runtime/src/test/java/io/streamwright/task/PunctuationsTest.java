@@ -63,8 +63,8 @@ class PunctuationsTest {
         // given a schedule that is due next at 60, committed, and then run at 60
         punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, OptionalLong.empty(), 10, ran::add);
         wallClock(57);
-        punctuations.seal();
-        punctuations.commit();
+        punctuations.sealed();
+        punctuations.committed();
         wallClock(60);
         ran.clear();
         // when the processor is recreated at 65 and schedules again

@@ -3,6 +3,7 @@ package io.streamwright.task.fault;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.BatchRejectedException;
 import io.streamwright.processor.TaskId;
+import io.streamwright.task.rollback.TransactionalState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-public final class PoisonSearch {
+public final class PoisonSearch implements TransactionalState {
     /** The number of consecutive aborts that are treated as transient, before the search for a poison record starts. */
     private static final int ABORTS_BEFORE_SEARCH = 1;
 
@@ -103,11 +104,13 @@ public final class PoisonSearch {
     }
 
     /** Notes that a commit starts, which covers all input records counted so far. */
+    @Override
     public void sealed() {
         sealed = taken;
     }
 
     /** Excludes the records that were just committed from the search, and resets the abort count. */
+    @Override
     public void committed() {
         abortsInARow = 0;
         rejectionsAlone = 0;
@@ -120,6 +123,7 @@ public final class PoisonSearch {
     }
 
     /** Resets the record count after a rollback. */
+    @Override
     public void rewound() {
         taken = 0;
     }

@@ -16,6 +16,7 @@ import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.output.NoOutput;
 import io.streamwright.task.output.Output;
+import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-public final class RecordFaults {
+public final class RecordFaults implements TransactionalState {
     /** One in this many drops of each kind is logged, starting with the first. */
     static final int DROPS_PER_LINE = 1_000;
 
@@ -476,12 +477,14 @@ public final class RecordFaults {
      * Resets the count of consecutive record failures after a successful commit. If the next transaction already failed
      * while that commit was in flight, the count restarts at 1.
      */
+    @Override
     public void committed() {
         overranSinceCommit = false;
         failuresInARow = fatal == null ? 0 : 1;
     }
 
     /** Clears the failure after a rollback. */
+    @Override
     public void rewound() {
         fatal = null;
     }

@@ -1,5 +1,6 @@
 package io.streamwright.task.input;
 
+import io.streamwright.task.rollback.TransactionalState;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,7 +12,7 @@ import java.util.TreeMap;
  *
  * <p>Confined to the task's thread.
  */
-public final class TaskTime {
+public final class TaskTime implements TransactionalState {
     /** No record was seen. */
     public static final long UNKNOWN = -1;
 
@@ -67,7 +68,8 @@ public final class TaskTime {
     }
 
     /** Clears all times. The caller restores the committed ones with {@link #advance} and {@link #close}. */
-    public void restart() {
+    @Override
+    public void rewound() {
         streamTime = UNKNOWN;
         inOrderTime = UNKNOWN;
         punctuationTime = UNKNOWN;

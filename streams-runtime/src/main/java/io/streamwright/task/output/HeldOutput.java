@@ -1,5 +1,6 @@
 package io.streamwright.task.output;
 
+import io.streamwright.task.rollback.TransactionalState;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class HeldOutput {
+public final class HeldOutput implements TransactionalState {
     private final ArrayDeque<Runnable> sends = new ArrayDeque<>();
 
     private boolean holding;
@@ -62,6 +63,17 @@ public final class HeldOutput {
         holding = false;
         bytes = 0;
         sends.clear();
+    }
+
+    /** Holds the next transaction's output while the sealed one commits. */
+    @Override
+    public void sealed() {
+        hold();
+    }
+
+    @Override
+    public void rewound() {
+        discard();
     }
 
     /** Copies a key or value, because a serializer or processor may reuse its array for the next record. */

@@ -1,0 +1,91 @@
+package io.streamwright.task;
+
+import io.streamwright.task.fault.PoisonSearch;
+import io.streamwright.task.fault.RecordFaults;
+
+/**
+ * Decides when a task must stop adding work to its transaction.
+ *
+ * <p>Each reason is stated once, in the first of these methods that it applies to. Each includes those above it:
+ *
+ * <ol>
+ *   <li>{@link #isOutputFull}, which also pauses a large emission;
+ *   <li>{@link #isFullAfterRecord}, which is cheap enough to check after every record;
+ *   <li>{@link #isFull}, which is checked between batches of records;
+ *   <li>{@link #mayOverlap}, which applies while the previous transaction is committing.
+ * </ol>
+ *
+ * <p>Confined to the task's thread.
+ */
+final class TransactionLimits {
+    /**
+     * The number of results that operators may emit before a full cache or output buffer postpones the rest to the next
+     * transaction. This keeps ordinary, small output in order.
+     */
+    private static final int SMALL_EMISSION = 64;
+
+    private final TaskContext context;
+    private final TaskSettings settings;
+    private final RecordFaults faults;
+    private final PoisonSearch search;
+    private final TransactionSize size;
+    private final CacheLimit cacheLimit;
+
+    TransactionLimits(
+            TaskContext context,
+            TaskSettings settings,
+            RecordFaults faults,
+            PoisonSearch search,
+            TransactionSize size,
+            CacheLimit cacheLimit) {
+        this.context = context;
+        this.settings = settings;
+        this.faults = faults;
+        this.search = search;
+        this.size = size;
+        this.cacheLimit = cacheLimit;
+    }
+
+    /** Returns whether the output that waits in memory has reached its limit. */
+    private boolean isOutputFull() {
+        return context.heldOutput().bytes() > settings.heldOutputMaxBytes();
+    }
+
+    private boolean isFullAfterRecord() {
+        return isOutputFull() || context.isCommitRequested() || search.isFull() || size.isFull();
+    }
+
+    /** Returns whether the transaction must commit before it takes another record. */
+    boolean isFull() {
+        long maxBytes = settings.uncommittedMaxBytes();
+        return isFullAfterRecord() || (maxBytes >= 0 && context.stores().uncommittedBytes() > maxBytes);
+    }
+
+    /**
+     * Returns whether the task may process more records while its previous transaction is still committing. After a
+     * failure transactions run one at a time, so that attempts are counted exactly and an abort points to the records
+     * of one transaction.
+     */
+    boolean mayOverlap() {
+        return !isFull()
+                && !size.buffersOutput()
+                && !search.isActive()
+                && !faults.hasFailedSinceCommit()
+                && !context.stores().needsRebuild();
+    }
+
+    /** Returns whether a batch of records must end with the record that was just processed. */
+    boolean endsBatch() {
+        return isFullAfterRecord() || context.clocks().isPaused();
+    }
+
+    /** Returns whether the caches must be flushed before the next record. */
+    boolean isCacheFull() {
+        return context.cachedUpdates() >= cacheLimit.maxUpdates();
+    }
+
+    /** Returns whether operators that have emitted this many results must leave the rest to the next transaction. */
+    boolean pausesEmission(int results) {
+        return size.isFull() || (results >= SMALL_EMISSION && (isOutputFull() || isCacheFull()));
+    }
+}
