@@ -398,7 +398,7 @@ final class RecordPipeline implements TransactionParticipant {
     public void emitPending() {
         flush(() -> time.advance(graph::emitPending, this::punctuateInPass, context.punctuations()::isStreamTimeDue));
         size.commitStarted();
-        context.heldOutput().release();
+        context.heldOutput().release(faults::send);
     }
 
     private void flush(Runnable emission) {
@@ -478,7 +478,7 @@ final class RecordPipeline implements TransactionParticipant {
         if (size.buffersOutput()) {
             context.heldOutput().hold();
         } else {
-            context.heldOutput().release();
+            context.heldOutput().release(faults::send);
         }
     }
 

@@ -1,21 +1,19 @@
 package io.streamwright.task;
 
-import io.streamwright.log.LogRecord;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.fault.Origin;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.RecordBytes;
-import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.output.Output;
+import io.streamwright.task.output.OutputRecord;
 import io.streamwright.task.time.OutputProgress;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +29,8 @@ final class SinkStep extends GraphNode {
     /** Returned by {@link #serialize} if the exception handler drops the record. */
     private static final byte[] DROPPED = new byte[0];
 
-    private static final int MAX_KEY_LENGTH_IN_MESSAGES = 200;
-
     private final TaskContext task;
+    private final String label;
     private final Function<Record<@Nullable Object, @Nullable Object>, String> target;
     private final OutputFormat keys;
     private final OutputFormat values;
@@ -65,6 +62,7 @@ final class SinkStep extends GraphNode {
             RecordFaults faults) {
         super(name, task.clocks().node(name), task.environment().clock());
         this.task = task;
+        this.label = task.label(name);
         this.target = target;
         this.keys = keys;
         this.values = values;
@@ -133,8 +131,7 @@ final class SinkStep extends GraphNode {
             Record<@Nullable Object, @Nullable Object> record) {
         KafkaException refusal = output.lookUp(topic);
         for (int attempt = 1; refusal != null; attempt++) {
-            Send send = new Send(topic, null, key, value, record.headerArray(), record);
-            if (!send.shouldRetry(refusal, attempt)) {
+            if (!faults.shouldRetry(toOutput(topic, null, key, value, record.headerArray(), record), refusal, attempt)) {
                 return;
             }
             refusal = output.lookUp(topic);
@@ -168,31 +165,26 @@ final class SinkStep extends GraphNode {
         }
         Header[] headers = record.headerArray();
         traffic.add(topic, RecordBytes.payload(key, value, headers));
-        HeldOutput held = task.heldOutput();
-        if (held.isHolding()) {
-            held.add(
-                    new Send(
-                            topic,
-                            partition,
-                            HeldOutput.copy(key),
-                            HeldOutput.copy(value),
-                            HeldOutput.copy(headers),
-                            record),
-                    RecordBytes.of(key, value, headers)
-                            + RecordBytes.of(task.cursor().raw()));
+        if (task.heldOutput().isHolding()) {
+            faults.send(toOutput(topic, partition, key, value, headers, record));
             return;
         }
         KafkaException refusal = output.send(topic, partition, record.timestamp(), key, value, headers);
         if (refusal != null) {
-            new Send(topic, partition, key, value, headers, record).handle(refusal);
+            faults.refused(toOutput(topic, partition, key, value, headers, record), refusal);
         }
     }
 
-    private static String shortened(@Nullable Object key) {
-        String text = String.valueOf(key);
-        return text.length() <= MAX_KEY_LENGTH_IN_MESSAGES
-                ? text
-                : text.substring(0, MAX_KEY_LENGTH_IN_MESSAGES) + "...";
+    /** Adds the origin to a record that is held or was rejected. A record that is written at once needs none. */
+    private OutputRecord<Origin> toOutput(
+            String topic,
+            @Nullable Integer partition,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            Header[] headers,
+            Record<@Nullable Object, @Nullable Object> record) {
+        Origin origin = new Origin.Sink(task.faultContext(name(), label), record.key());
+        return new OutputRecord<>(topic, partition, record.timestamp(), key, value, headers, origin);
     }
 
     private byte @Nullable [] serialize(
@@ -219,60 +211,4 @@ final class SinkStep extends GraphNode {
 
     @Override
     void close() {}
-
-    /**
-     * An output record that is buffered to be sent later or was rejected by the producer, with the input record's
-     * context for the production exception handler.
-     */
-    private final class Send implements Runnable {
-        private final String topic;
-        private final @Nullable Integer partition;
-        private final long timestamp;
-        private final byte @Nullable [] key;
-        private final byte @Nullable [] value;
-        private final Header[] headers;
-        private final @Nullable Object keyForMessages;
-        private final long inputTimestamp = task.cursor().inputTimestamp();
-        private final @Nullable TopicPartition inputPartition = task.cursor().partition();
-        private final @Nullable LogRecord input = task.cursor().raw();
-
-        Send(
-                String topic,
-                @Nullable Integer partition,
-                byte @Nullable [] key,
-                byte @Nullable [] value,
-                Header[] headers,
-                Record<@Nullable Object, @Nullable Object> record) {
-            this.topic = topic;
-            this.partition = partition;
-            this.timestamp = record.timestamp();
-            this.key = key;
-            this.value = value;
-            this.headers = headers;
-            this.keyForMessages = record.key();
-        }
-
-        @Override
-        public void run() {
-            handle(output.send(topic, partition, timestamp, key, value, headers));
-        }
-
-        void handle(@Nullable KafkaException firstRefusal) {
-            KafkaException refusal = firstRefusal;
-            for (int attempt = 1; refusal != null && shouldRetry(refusal, attempt); attempt++) {
-                refusal = output.send(topic, partition, timestamp, key, value, headers);
-            }
-        }
-
-        boolean shouldRetry(KafkaException refusal, int attempt) {
-            // ProducerRecord rejects a negative partition, which may be the reason for the refusal.
-            Integer shown = partition == null || partition < 0 ? null : partition;
-            return faults.shouldRetry(
-                    task.faultContext(SinkStep.this, inputTimestamp, inputPartition, input),
-                    new ProducerRecord<>(topic, shown, timestamp, key, value, List.of(headers)),
-                    "a record for topic " + topic + " with key " + shortened(keyForMessages) + " is refused",
-                    refusal,
-                    attempt);
-        }
-    }
 }

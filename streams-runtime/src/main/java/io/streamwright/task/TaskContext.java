@@ -1,10 +1,10 @@
 package io.streamwright.task;
 
-import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TransactionId;
 import io.streamwright.store.TaskStores;
 import io.streamwright.task.fault.FaultContext;
+import io.streamwright.task.fault.Origin;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.rollback.RollbackRegistry;
@@ -36,7 +36,7 @@ final class TaskContext implements TransactionalState {
     private final Drops drops;
     private final long maxAheadMs;
     private final SubTopology subTopology;
-    private final HeldOutput heldOutput = rollback.register(new HeldOutput());
+    private final HeldOutput<Origin> heldOutput = rollback.register(new HeldOutput<>());
     private final TaskTime time = rollback.register(new TaskTime());
     private final Punctuations punctuations = rollback.register(new Punctuations());
     private final TaskDefinition.GlobalStores globals;
@@ -87,7 +87,7 @@ final class TaskContext implements TransactionalState {
         return punctuations;
     }
 
-    HeldOutput heldOutput() {
+    HeldOutput<Origin> heldOutput() {
         return heldOutput;
     }
 
@@ -155,17 +155,18 @@ final class TaskContext implements TransactionalState {
 
     /** Returns the context of the current record, for an exception handler. */
     FaultContext faultContext(GraphNode node) {
-        return faultContext(node, cursor.inputTimestamp(), cursor.partition(), cursor.raw());
+        return faultContext(node.name(), label(node.name()));
     }
 
-    /**
-     * Returns the exception handler context for a failure at {@code node} that is attributed to the given input record,
-     * which need not be the current one.
-     */
-    FaultContext faultContext(
-            GraphNode node, long timestamp, @Nullable TopicPartition partition, @Nullable LogRecord raw) {
+    /** As {@link #faultContext(GraphNode)}, for a node that needs it per record and therefore keeps its label. */
+    FaultContext faultContext(String node, String label) {
         return new FaultContext(
-                environment.taskId(), node.name(), subTopology.label(node.name()), timestamp, partition, raw);
+                environment.taskId(), node, label, cursor.inputTimestamp(), cursor.partition(), cursor.raw());
+    }
+
+    /** Returns a node's name with its call site in user code. */
+    String label(String node) {
+        return subTopology.label(node);
     }
 
     /** Describes the current record and node for error messages. */

@@ -16,6 +16,7 @@ import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.output.NoOutput;
 import io.streamwright.task.output.Output;
+import io.streamwright.task.output.OutputRecord;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
@@ -60,11 +61,13 @@ public final class RecordFaults implements TransactionalState {
     /** Header of dead letters written after an abort: the number of failures since the last commit, starting at 1. */
     static final String ATTEMPT_HEADER = "__streamwright.errors.attempt";
 
+    private static final int MAX_KEY_LENGTH_IN_MESSAGES = 200;
+
     private static final Logger LOG = LoggerFactory.getLogger(RecordFaults.class);
 
     private final RecordHandlers handlers;
     private final Output output;
-    private final HeldOutput held;
+    private final HeldOutput<Origin> held;
     private final Clock clock;
     private final long transactionTimeoutMs;
     private FaultCounts counts = FaultCounts.NONE;
@@ -80,18 +83,18 @@ public final class RecordFaults implements TransactionalState {
     private boolean overranSinceCommit;
 
     /** Creates an instance for use outside transactions, where handlers have no time limit. */
-    public RecordFaults(RecordHandlers handlers, Output output, HeldOutput held) {
+    public RecordFaults(RecordHandlers handlers, Output output, HeldOutput<Origin> held) {
         this(handlers, output, held, Clock.system(), Long.MAX_VALUE);
     }
 
     /**
      * Creates an instance for one task.
      *
-     * @param output receives the dead letters of dropped records
-     * @param held buffers them while the previous transaction commits
+     * @param output receives dead letters, and the output records that were held or are retried
+     * @param held buffers output while the previous transaction commits
      */
     public RecordFaults(
-            RecordHandlers handlers, Output output, HeldOutput held, Clock clock, long transactionTimeoutMs) {
+            RecordHandlers handlers, Output output, HeldOutput<Origin> held, Clock clock, long transactionTimeoutMs) {
         this.clock = clock;
         this.transactionTimeoutMs = transactionTimeoutMs;
         this.held = held;
@@ -222,6 +225,67 @@ public final class RecordFaults implements TransactionalState {
     }
 
     /**
+     * Writes a record into the transaction and handles its rejection, or holds it if the task's output is being held.
+     *
+     * @throws RecordFault if the task must fail
+     */
+    public void send(OutputRecord<Origin> record) {
+        if (held.isHolding()) {
+            held.add(
+                    record,
+                    RecordBytes.of(record.key(), record.value(), record.headers())
+                            + RecordBytes.of(record.origin().at().raw()));
+        } else if (record.origin() instanceof Origin.Dropped dropped) {
+            writeDeadLetter(record, dropped);
+        } else {
+            KafkaException refusal = sendAt(record, record.timestamp());
+            if (refusal != null) {
+                refused(record, refusal);
+            }
+        }
+    }
+
+    /**
+     * Handles the rejection of a sink's record, and sends it again for as long as the handler asks for that.
+     *
+     * @throws RecordFault if the task must fail
+     */
+    public void refused(OutputRecord<Origin> record, KafkaException firstRefusal) {
+        KafkaException refusal = firstRefusal;
+        for (int attempt = 1; refusal != null && shouldRetry(record, refusal, attempt); attempt++) {
+            refusal = sendAt(record, record.timestamp());
+        }
+    }
+
+    /**
+     * Asks the production exception handler about a sink's rejected record.
+     *
+     * @param attempt the number of attempts so far
+     * @return true to retry, false to drop the record
+     * @throws RecordFault if the task must fail
+     */
+    public boolean shouldRetry(OutputRecord<Origin> record, KafkaException refusal, int attempt) {
+        Origin.Sink sink = (Origin.Sink) record.origin();
+        // ProducerRecord rejects a negative partition, which may be the reason for the refusal.
+        Integer partition = record.partition();
+        Integer shown = partition == null || partition < 0 ? null : partition;
+        return shouldRetry(
+                sink.at(),
+                new ProducerRecord<>(
+                        record.topic(), shown, record.timestamp(), record.key(), record.value(), List.of(record.headers())),
+                "a record for topic " + record.topic() + " with key " + shortened(sink.key()) + " is refused",
+                refusal,
+                attempt);
+    }
+
+    private static String shortened(@Nullable Object key) {
+        String text = String.valueOf(key);
+        return text.length() <= MAX_KEY_LENGTH_IN_MESSAGES
+                ? text
+                : text.substring(0, MAX_KEY_LENGTH_IN_MESSAGES) + "...";
+    }
+
+    /**
      * Handles a rejected output record.
      *
      * @param what describes the failed operation, for messages
@@ -229,7 +293,7 @@ public final class RecordFaults implements TransactionalState {
      * @return true to retry, false to drop the record
      * @throws RecordFault if the task must fail
      */
-    public boolean shouldRetry(
+    boolean shouldRetry(
             FaultContext at, ProducerRecord<byte[], byte[]> record, String what, KafkaException refusal, int attempt) {
         ProductionExceptionHandler handler = handlers.production();
         ProductionExceptionHandler.Response response =
@@ -362,28 +426,19 @@ public final class RecordFaults implements TransactionalState {
      * @param error why the record was dropped
      */
     private void write(FaultKind kind, FaultContext at, Exception error, ProducerRecord<byte[], byte[]> deadLetter) {
-        if (held.isHolding()) {
-            Header[] headers = HeldOutput.copy(deadLetter.headers().toArray());
-            ProducerRecord<byte[], byte[]> copy = new ProducerRecord<>(
-                    deadLetter.topic(),
-                    deadLetter.partition(),
-                    deadLetter.timestamp(),
-                    HeldOutput.copy(deadLetter.key()),
-                    HeldOutput.copy(deadLetter.value()),
-                    List.of(headers));
-            held.add(
-                    () -> write(kind, at, error, copy),
-                    RecordBytes.of(copy.key(), copy.value(), headers) + RecordBytes.of(at.raw()));
-            return;
-        }
-        KafkaException refusal = send(deadLetter, at.timestamp());
+        send(toOutput(deadLetter, at.timestamp(), new Origin.Dropped(at, kind, error)));
+    }
+
+    private void writeDeadLetter(OutputRecord<?> deadLetter, Origin.Dropped dropped) {
+        KafkaException refusal = sendDeadLetter(deadLetter);
         if (refusal != null) {
             RecordFault fault = fail(
-                    kind,
-                    at,
+                    dropped.kind(),
+                    dropped.at(),
                     "its dead letter for topic " + deadLetter.topic() + " cannot be written: " + refusal
-                            + "; it was to be dropped because of " + error + ", by " + handlers.describe(kind),
-                    error,
+                            + "; it was to be dropped because of " + dropped.error() + ", by "
+                            + handlers.describe(dropped.kind()),
+                    dropped.error(),
                     List.of());
             fault.addSuppressed(refusal);
             throw fault;
@@ -397,7 +452,7 @@ public final class RecordFaults implements TransactionalState {
      */
     public void write(List<ProducerRecord<byte[], byte[]>> deadLetters) {
         for (ProducerRecord<byte[], byte[]> deadLetter : deadLetters) {
-            KafkaException refusal = send(deadLetter, 0);
+            KafkaException refusal = sendDeadLetter(toOutput(deadLetter, 0, deadLetter));
             if (refusal != null) {
                 throw new StreamsException(
                         "a dead letter for topic " + deadLetter.topic() + " is refused: " + refusal, refusal);
@@ -405,21 +460,27 @@ public final class RecordFaults implements TransactionalState {
         }
     }
 
-    private @Nullable KafkaException send(ProducerRecord<byte[], byte[]> deadLetter, long defaultTimestamp) {
+    private static <O> OutputRecord<O> toOutput(
+            ProducerRecord<byte[], byte[]> deadLetter, long defaultTimestamp, O origin) {
         Long timestamp = deadLetter.timestamp();
-        KafkaException refusal = sendAt(deadLetter, timestamp == null ? Math.max(0, defaultTimestamp) : timestamp);
+        return new OutputRecord<>(
+                deadLetter.topic(),
+                deadLetter.partition(),
+                timestamp == null ? Math.max(0, defaultTimestamp) : timestamp,
+                deadLetter.key(),
+                deadLetter.value(),
+                deadLetter.headers().toArray(),
+                origin);
+    }
+
+    private @Nullable KafkaException sendDeadLetter(OutputRecord<?> deadLetter) {
+        KafkaException refusal = sendAt(deadLetter, deadLetter.timestamp());
         // A dead letter inherits its record's timestamp, which may be the very reason for it.
         return refusal instanceof InvalidTimestampException ? sendAt(deadLetter, clock.nowMs()) : refusal;
     }
 
-    private @Nullable KafkaException sendAt(ProducerRecord<byte[], byte[]> deadLetter, long timestamp) {
-        return output.send(
-                deadLetter.topic(),
-                deadLetter.partition(),
-                timestamp,
-                deadLetter.key(),
-                deadLetter.value(),
-                deadLetter.headers().toArray());
+    private @Nullable KafkaException sendAt(OutputRecord<?> record, long timestamp) {
+        return output.send(record.topic(), record.partition(), timestamp, record.key(), record.value(), record.headers());
     }
 
     private RecordFault fail(

@@ -333,7 +333,7 @@ class RecordFaultsTest {
         return new RecordFaults(
                 new RecordHandlers(unused(), counting, new FixedResponse(null), ErrorClassifier.standard()),
                 output,
-                new HeldOutput());
+                new HeldOutput<>());
     }
 
     private RecordFaults faults(DeserializationExceptionHandler handler) {
@@ -346,7 +346,7 @@ class RecordFaultsTest {
                         new FixedResponse(null),
                         ErrorClassifier.standard()),
                 output,
-                new HeldOutput());
+                new HeldOutput<>());
     }
 
     private RecordFaults production(ProductionExceptionHandler.Response response) {
@@ -359,7 +359,7 @@ class RecordFaultsTest {
                         new FixedResponse(response),
                         ErrorClassifier.standard()),
                 output,
-                new HeldOutput());
+                new HeldOutput<>());
     }
 
     private static DeserializationExceptionHandler unused() {
