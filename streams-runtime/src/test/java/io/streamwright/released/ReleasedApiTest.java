@@ -18,17 +18,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that every released type and member still exists. A line of the list is a type's binary name, optionally
  * followed by the erased signature of a member. A member may move to a supertype.
  */
 class ReleasedApiTest {
-    @Test
-    void everyReleasedTypeAndMember_stillExists() throws IOException {
-        List<String> released = Resources.readLines(Resources.getResource(getClass(), "api-662b8c2.txt"), UTF_8);
+    @ParameterizedTest
+    @CsvSource({"662b8c2, 2715", "e77903f3, 3338"})
+    void everyReleasedTypeAndMember_stillExists(String release, int lines) throws IOException {
+        List<String> released =
+                Resources.readLines(Resources.getResource(getClass(), "api-" + release + ".txt"), UTF_8);
 
-        assertThat(released).hasSize(2715);
+        assertThat(released).hasSize(lines);
         assertThat(missing(released)).isEmpty();
     }
 

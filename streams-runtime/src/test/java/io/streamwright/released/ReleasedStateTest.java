@@ -77,7 +77,7 @@ class ReleasedStateTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"closed", "killed"})
-    void releasedDirectory_continuesWithTheSameOutputs(String name, @TempDir Path directory) throws Exception {
+    void directoryOf662b8c2_continuesWithTheSameOutputs(String name, @TempDir Path directory) throws Exception {
         unzip("state-662b8c2-" + name + ".zip", directory);
         String address = "embedded:" + directory.resolve(name);
 
@@ -88,11 +88,20 @@ class ReleasedStateTest {
             process(address, Map.of());
 
             assertThat(unconfirmedPolicies(log)).hasSizeLessThan(unconfirmed).contains("compact,delete");
-
-            outputs(address)
-                    .forEach((topic, output) ->
-                            assertThat(output).as(topic).isNotEmpty().isEqualTo(expected.get(topic)));
+            assertExpectedOutputs(address);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"closed", "killed"})
+    void directoryOfE77903f3_continuesWithTheSameOutputs(String name, @TempDir Path directory) throws Exception {
+        unzip("state-e77903f3-" + name + ".zip", directory);
+        String address = "embedded:" + directory.resolve(name);
+
+        writeInput(address, STORED_RECORDS, ALL_RECORDS);
+        process(address, Map.of());
+
+        assertExpectedOutputs(address);
     }
 
     @Test
@@ -122,6 +131,12 @@ class ReleasedStateTest {
         assertThat(Ledger.verify(directory)).isEqualTo(65);
     }
 
+    private static void assertExpectedOutputs(String address) {
+        outputs(address)
+                .forEach((topic, output) ->
+                        assertThat(output).as(topic).isNotEmpty().isEqualTo(expected.get(topic)));
+    }
+
     private static List<String> unconfirmedPolicies(LogClient log) {
         return log.topics().names().stream()
                 .map(topic -> log.topics().unconfirmedConfig(topic).get("cleanup.policy"))
@@ -129,7 +144,7 @@ class ReleasedStateTest {
                 .toList();
     }
 
-    private static void unzip(String resource, Path directory) throws IOException {
+    static void unzip(String resource, Path directory) throws IOException {
         try (var zip = new ZipInputStream(
                 Resources.getResource(ReleasedStateTest.class, resource).openStream())) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
