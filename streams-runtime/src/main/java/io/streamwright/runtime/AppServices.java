@@ -21,4 +21,15 @@ record AppServices(
         AppMetrics metrics,
         StatusBoard board,
         LocalTasks localTasks,
-        RestoreReports restoreReports) {}
+        RestoreReports restoreReports) {
+
+    StatusSources statusSources() {
+        var quoted = new StatusSources.Settings(
+                settings.applicationId(),
+                settings.logAddress(),
+                settings.stateDirectory(),
+                settings.workers().namePrefix(),
+                settings.task());
+        return new StatusSources(topology, quoted, clock, supervisor, board, localTasks, restoreReports);
+    }
+}

@@ -42,7 +42,7 @@ final class Diagnosis {
     /** The lag from which a task with queued records counts as working off a backlog. */
     private static final long BACKLOG_OFFSETS = 1_000;
 
-    private final AppServices services;
+    private final StatusSources sources;
     private final Observation seen;
 
     /** By thread name, the task whose turn has lasted noticeably long. */
@@ -51,8 +51,8 @@ final class Diagnosis {
     /** By repartition topic, the local writer with the most unread input. */
     private final Map<String, TimeStatus.Writer> busiestWriters = new HashMap<>();
 
-    Diagnosis(AppServices services, Observation seen) {
-        this.services = services;
+    Diagnosis(StatusSources sources, Observation seen) {
+        this.sources = sources;
         this.seen = seen;
         seen.open().forEach((id, task) -> {
             task.watch()
@@ -72,7 +72,7 @@ final class Diagnosis {
             long lag = seen.offsets().lag(input, position).orElse(0);
             for (var node : task.spec().subTopology().nodes()) {
                 if (lag > 0 && node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {
-                    String topic = fixed.topic().resolve(services.settings().applicationId());
+                    String topic = fixed.topic().resolve(sources.settings().applicationId());
                     busiestWriters.merge(
                             topic,
                             new TimeStatus.Writer(task.spec().id(), topic, -1, input, lag),
@@ -90,8 +90,8 @@ final class Diagnosis {
 
     private Optional<Wait> globalRestore() {
         TaskStatus global = seen.statuses().get(TaskEnvironment.GLOBAL);
-        if (services.topology().globals().isEmpty()
-                || (global != null && global.state().equals(GlobalLoop.FOLLOWING))) {
+        if (sources.topology().globals().isEmpty()
+                || (global != null && global.state().equals(StatusBoard.FOLLOWING))) {
             return Optional.empty();
         }
         String progress = longest(seen.globalRestores())
@@ -102,7 +102,7 @@ final class Diagnosis {
 
     /** Explains the global stores or a standby task, which only apply the records of their inputs. */
     Wait ofFollower(String thread, List<Input> inputs, List<Restore> restores) {
-        if (!services.supervisor().isActive()) {
+        if (!sources.supervisor().isActive()) {
             return new Wait(Kind.STOPPED, "Has stopped with the application.");
         }
         return outage().or(() -> restore(restores))
@@ -122,7 +122,7 @@ final class Diagnosis {
                 .or(() -> status != null && commitsDespiteOutage(status) ? Optional.empty() : outage())
                 .or(() -> restore(seen.restoresOf(task.spec())))
                 .or(() -> longTurn(task));
-        if (heldUp.isEmpty() && stage != Stage.CLOSING && !services.supervisor().isActive()) {
+        if (heldUp.isEmpty() && stage != Stage.CLOSING && !sources.supervisor().isActive()) {
             return new Wait(Kind.STOPPED, "Has stopped with the application."); // perhaps with its thread
         }
         if (heldUp.isPresent() || status == null) {
@@ -156,7 +156,7 @@ final class Diagnosis {
 
     private Optional<Wait> fullDisk(OpenTask task) {
         Path directory =
-                services.settings().stateDirectory().resolve(task.spec().id().toString());
+                sources.settings().stateDirectory().resolve(task.spec().id().toString());
         return DiskSpaceWait.isWaiting(directory)
                 ? found(Kind.DISK, "Waits for free space on the disk of " + directory + ".")
                 : Optional.empty();
@@ -168,7 +168,7 @@ final class Diagnosis {
         }
         return found(
                 Kind.BROKER,
-                "Waits for the brokers at " + services.settings().logAddress()
+                "Waits for the brokers at " + sources.settings().logAddress()
                         + ", of which at least one has not responded for "
                         + duration(seen.outageMs().getAsLong()) + ".");
     }
@@ -176,7 +176,7 @@ final class Diagnosis {
     /** Returns whether the task still commits regularly, which shows that an outage spares its partitions. */
     private boolean commitsDespiteOutage(TaskStatus status) {
         long outageMs = seen.outageMs().orElse(0);
-        long intervalMs = services.settings().task().commitIntervalMs();
+        long intervalMs = sources.settings().task().commitIntervalMs();
         return status.transactions()
                 .lastCommit()
                 .map(commit -> seen.nowMs() - commit.atMs() + commit.latencyMs())
@@ -256,7 +256,7 @@ final class Diagnosis {
             case RESTORING -> found(Kind.RESTORE, "Compares its stores with their changelogs.");
             case CLOSING ->
                 found(
-                        services.supervisor().isActive() ? Kind.REBALANCE : Kind.STOPPED,
+                        sources.supervisor().isActive() ? Kind.REBALANCE : Kind.STOPPED,
                         "Finishes transaction " + transactionalId(id) + " in order to close.");
             case ENDING ->
                 isNoticeable(activity.callSentMs())
@@ -277,7 +277,7 @@ final class Diagnosis {
 
     private Optional<Wait> paused(TaskActivity activity) {
         boolean drains = activity.queued() > 0 && activity.awaitedInputs().isEmpty();
-        return services.supervisor().isPaused() && !drains
+        return sources.supervisor().isPaused() && !drains
                 ? found(Kind.PAUSED, "Fetches no input until the paused application is resumed.")
                 : Optional.empty();
     }
@@ -301,7 +301,7 @@ final class Diagnosis {
                     Kind.EMPTY_PARTITION,
                     "Holds " + count(activity.queued(), "record") + " back to keep timestamp order with "
                             + names(activity.awaitedInputs()) + ", where none has arrived (max.task.idle.ms="
-                            + services.settings().task().maxIdleMs() + ").");
+                            + sources.settings().task().maxIdleMs() + ").");
         }
         long lag = Math.max(activity.queued(), lag(inputs));
         if (activity.slowRecordMs() > 0) {
@@ -345,7 +345,7 @@ final class Diagnosis {
                 Kind.UPSTREAM,
                 "Waits for upstream task " + writer.task() + ", which writes nothing from " + writer.input() + " and "
                         + effectOf(writer, time) + " until it counts as idle (watermark.idle.ms="
-                        + services.settings().task().time().idleMs() + ").");
+                        + sources.settings().task().time().idleMs() + ").");
     }
 
     private static String effectOf(TimeStatus.Writer writer, TimeStatus time) {
@@ -393,7 +393,7 @@ final class Diagnosis {
                 ? "to reach "
                 : "to advance by " + duration(pending.dueMs() - pending.timeMs()) + ", from " + time(pending.timeMs())
                         + " to ";
-        String otherwise = services.settings().task().time().advancesWhenIdle() ? " or source.idle.advance.ms" : "";
+        String otherwise = sources.settings().task().time().advancesWhenIdle() ? " or source.idle.advance.ms" : "";
         return new Wait(
                 Kind.STREAM_TIME,
                 "Operator " + pending.operator() + " waits for stream time " + now + time(pending.dueMs())
@@ -412,7 +412,7 @@ final class Diagnosis {
     }
 
     private String transactionalId(TaskId id) {
-        return services.settings().applicationId() + "-" + id;
+        return sources.settings().applicationId() + "-" + id;
     }
 
     private Optional<ErrorEvent> lastError(Predicate<ErrorEvent> wanted) {

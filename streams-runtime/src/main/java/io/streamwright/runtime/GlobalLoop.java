@@ -25,8 +25,6 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class GlobalLoop implements AutoCloseable {
 
-    /** The published state once the stores are restored. */
-    static final String FOLLOWING = "FOLLOWING";
     /**
      * The input partitions of the global stores that the {@link ChangelogFollower} does not consume yet, by store name.
      * They are added on the global thread, because only it may read the stores' offsets.
@@ -112,7 +110,7 @@ final class GlobalLoop implements AutoCloseable {
     boolean step(long nowMs) {
         boolean worked = retries.attempt(this::follow, nowMs, settings.pollMs());
         metrics.tick();
-        String phase = ready ? FOLLOWING : "RESTORING";
+        String phase = ready ? StatusBoard.FOLLOWING : "RESTORING";
         services.board().publish(TaskEnvironment.GLOBAL, task.status(retries.isStopped() ? "FAILED" : phase));
         return worked;
     }

@@ -28,19 +28,19 @@ record Observation(
         List<Restore> globalRestores,
         List<ErrorEvent> errors) {
 
-    static Observation of(AppServices services) {
-        StatusBoard board = services.board();
-        List<Restore> restores = services.restoreReports().restoring();
+    static Observation of(StatusSources sources) {
+        StatusBoard board = sources.board();
+        List<Restore> restores = sources.restoreReports().restoring();
         return new Observation(
-                services.clock().monotonicMs(),
-                services.clock().nowMs(),
+                sources.clock().monotonicMs(),
+                sources.clock().nowMs(),
                 board.openTasks(),
                 board.snapshot().statuses(),
                 board.probe().offsets(),
                 board.probe().outageMs(),
                 restores,
                 restores.stream()
-                        .filter(restore -> services.topology().globals().stream()
+                        .filter(restore -> sources.topology().globals().stream()
                                 .anyMatch(global -> global.stores().contains(restore.store())))
                         .toList(),
                 board.errors().events());

@@ -13,35 +13,35 @@ final class PeriodicSummary {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicSummary.class);
 
-    private final AppServices services;
+    private final StatusSources sources;
     private final long intervalMs;
 
     private long lastMs;
     private TaskCounters last = TaskCounters.NONE;
 
     /** Creates a summary that is never logged if the interval is negative. */
-    PeriodicSummary(AppServices services, long intervalMs) {
-        this.services = services;
+    PeriodicSummary(StatusSources sources, long intervalMs) {
+        this.sources = sources;
         this.intervalMs = intervalMs;
-        this.lastMs = services.clock().monotonicMs();
+        this.lastMs = sources.clock().monotonicMs();
     }
 
     /** Logs the counts since the last summary, and for each kind of standstill the sentence of one task. */
     void logIfDue() {
-        long elapsedMs = services.clock().monotonicMs() - lastMs;
+        long elapsedMs = sources.clock().monotonicMs() - lastMs;
         if (intervalMs < 0 || elapsedMs < intervalMs || !LOG.isInfoEnabled()) {
             return;
         }
         lastMs += elapsedMs;
-        StatusBoard.Snapshot board = services.board().snapshot();
+        StatusBoard.Snapshot board = sources.board().snapshot();
         TaskCounters total =
                 board.statuses().values().stream().map(TaskStatus::counters).reduce(board.former(), TaskCounters::plus);
-        List<TaskReport> tasks = new TaskReports(services).all();
+        List<TaskReport> tasks = new TaskReports(sources).all();
         Map<Wait.Kind, Integer> waits = new EnumMap<>(Wait.Kind.class);
         tasks.forEach(task -> waits.merge(task.waitingFor().kind(), 1, Integer::sum));
         LOG.info(
                 "application {} in the last {}: records={} commits={} aborts={} dropped={} errors={}; now lag={} tasks={} waiting.for={}",
-                services.settings().applicationId(),
+                sources.settings().applicationId(),
                 Wording.duration(elapsedMs),
                 total.processed() - last.processed(),
                 total.commits() - last.commits(),

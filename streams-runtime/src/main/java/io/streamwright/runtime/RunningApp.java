@@ -155,8 +155,8 @@ final class RunningApp {
                     services.supervisor()::fatal);
             cleanup.add(watcher::close);
         }
-        var summary = new PeriodicSummary(services, config.getLong(StreamsConfig.LOG_SUMMARY_INTERVAL_MS_CONFIG));
-        cleanup.add(new StatusLoop(threadName("status"), services, log.forBookkeeping(), summary)::close);
+        long summaryMs = config.getLong(StreamsConfig.LOG_SUMMARY_INTERVAL_MS_CONFIG);
+        cleanup.add(new StatusLoop(threadName("status"), services.statusSources(), log.forBookkeeping(), summaryMs)::close);
         logStart(config, layout.current());
     }
 

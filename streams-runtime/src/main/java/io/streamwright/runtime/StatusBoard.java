@@ -22,6 +22,9 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Thread-safe. The lock is taken once per batch of work, never per record.
  */
 final class StatusBoard {
+    /** The state that the global stores publish once they are restored. */
+    static final String FOLLOWING = "FOLLOWING";
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Map<TaskId, TaskStatus> statuses = new HashMap<>();

@@ -25,23 +25,23 @@ final class StatusLoop implements AutoCloseable {
     private static final long TICK_MS = 250;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    private final AppServices services;
+    private final StatusSources sources;
     private final LogClient log;
     private final PeriodicSummary summary;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final LoopThread thread;
 
-    StatusLoop(String name, AppServices services, LogClient log, PeriodicSummary summary) {
-        this.services = services;
+    StatusLoop(String name, StatusSources sources, LogClient log, long summaryIntervalMs) {
+        this.sources = sources;
         this.log = log;
-        this.summary = summary;
+        this.summary = new PeriodicSummary(sources, summaryIntervalMs);
         this.thread = LoopThread.start(name, this::run);
     }
 
     private void run() {
         while (!Uninterruptibles.awaitUninterruptibly(closing, TICK_MS, TimeUnit.MILLISECONDS)) {
             try {
-                LogProbe probe = services.board().probe();
+                LogProbe probe = sources.board().probe();
                 if (probe.isDue()) {
                     probe.start(log, positions());
                 }
@@ -54,15 +54,15 @@ final class StatusLoop implements AutoCloseable {
 
     private Map<TopicPartition, Long> positions() {
         Map<TopicPartition, Long> positions = new HashMap<>();
-        for (TaskSpec task : services.localTasks().active().orElse(List.of())) {
+        for (TaskSpec task : sources.localTasks().active().orElse(List.of())) {
             task.inputs().keySet().forEach(input -> positions.put(input, 0L));
         }
-        services.board().snapshot().statuses().values().forEach(status -> positions.putAll(status.positions()));
-        services.restoreReports()
+        sources.board().snapshot().statuses().values().forEach(status -> positions.putAll(status.positions()));
+        sources.restoreReports()
                 .restoring()
                 .forEach(restore -> positions.put(restore.changelog(), restore.position()));
         if (positions.isEmpty()) { // an instance without tasks must notice an outage too
-            services.localTasks().anyInput().ifPresent(input -> positions.put(input, Long.MAX_VALUE));
+            sources.localTasks().anyInput().ifPresent(input -> positions.put(input, Long.MAX_VALUE));
         }
         return positions;
     }

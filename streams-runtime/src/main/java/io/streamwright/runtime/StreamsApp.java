@@ -20,7 +20,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -331,19 +330,12 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     public InstanceStatus status() {
         State state = state();
         board.probe().watch();
-        var reports = new TaskReports(services(settings));
-        List<TaskReport> tasks = reports.all();
-        Observation seen = reports.observation();
-        return new InstanceStatus(
-                settings.applicationId(),
-                seen.wallClockMs(),
-                state.name(),
-                HealthChecks.liveness(state.name(), state == State.PENDING_ERROR || state == State.ERROR),
-                state.isRunningOrRebalancing()
-                        ? HealthChecks.readiness(state == State.REBALANCING, board.startupStep(), seen, tasks)
-                        : new InstanceStatus.Health(false, "The state is " + state + "."),
-                tasks,
-                seen.errors());
+        return new TaskReports(services(settings).statusSources())
+                .instance(
+                        state.name(),
+                        state == State.PENDING_ERROR || state == State.ERROR,
+                        state.isRunningOrRebalancing(),
+                        state == State.REBALANCING);
     }
 
     /** Returns the address on which the inspector listens; empty unless {@code inspect.listen} is set and it is open. */

@@ -30,35 +30,51 @@ final class TaskReports {
     private static final Comparator<TopicPartition> BY_NAME =
             Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
-    private final AppServices services;
+    private final StatusSources sources;
     private final Observation seen;
     private final Diagnosis diagnosis;
 
-    TaskReports(AppServices services) {
-        this.services = services;
-        this.seen = Observation.of(services);
-        this.diagnosis = new Diagnosis(services, seen);
+    TaskReports(StatusSources sources) {
+        this.sources = sources;
+        this.seen = Observation.of(sources);
+        this.diagnosis = new Diagnosis(sources, seen);
     }
 
-    Observation observation() {
-        return seen;
+    /**
+     * Returns the status of the instance with all of its tasks.
+     *
+     * @param state the name of the application's state
+     * @param isActive whether it is running or rebalancing
+     */
+    InstanceStatus instance(String state, boolean hasFailed, boolean isActive, boolean isRebalancing) {
+        List<TaskReport> tasks = all();
+        return new InstanceStatus(
+                sources.settings().applicationId(),
+                seen.wallClockMs(),
+                state,
+                HealthChecks.liveness(state, hasFailed),
+                isActive
+                        ? HealthChecks.readiness(isRebalancing, sources.board().startupStep(), seen, tasks)
+                        : new InstanceStatus.Health(false, "The state is " + state + "."),
+                tasks,
+                seen.errors());
     }
 
     List<TaskReport> all() {
         Map<TaskId, TaskReport> reports = new TreeMap<>();
-        for (TaskSpec task : services.localTasks().active().orElse(List.of())) {
-            if (!seen.open().containsKey(task.id()) && services.supervisor().isActive()) {
+        for (TaskSpec task : sources.localTasks().active().orElse(List.of())) {
+            if (!seen.open().containsKey(task.id()) && sources.supervisor().isActive()) {
                 reports.put(task.id(), unopened(task));
             }
         }
         seen.open().forEach((id, task) -> reports.put(id, active(task)));
-        for (TaskId id : services.localTasks().assignedStandbys()) {
-            if (services.supervisor().isActive()) {
+        for (TaskId id : sources.localTasks().assignedStandbys()) {
+            if (sources.supervisor().isActive()) {
                 reports.computeIfAbsent(id, this::standby);
             }
         }
         TaskStatus global = seen.statuses().get(TaskEnvironment.GLOBAL);
-        if (!services.topology().globals().isEmpty()
+        if (!sources.topology().globals().isEmpty()
                 && (global != null || !seen.globalRestores().isEmpty())) {
             reports.put(TaskEnvironment.GLOBAL, global(Optional.ofNullable(global)));
         }
@@ -117,7 +133,7 @@ final class TaskReports {
 
     private TaskReport standby(TaskId id) {
         Map<TopicPartition, Catchup> offsets = new TreeMap<>(BY_NAME);
-        offsets.putAll(services.localTasks().standbyOffsets(id));
+        offsets.putAll(sources.localTasks().standbyOffsets(id));
         List<Input> inputs = new ArrayList<>();
         offsets.forEach((changelog, catchup) -> inputs.add(
                 new Input(changelog, OptionalLong.of(catchup.position()), OptionalLong.of(catchup.missing()))));
@@ -134,7 +150,7 @@ final class TaskReports {
     }
 
     private String threadName(String role) {
-        return services.settings().workers().namePrefix() + "-" + role;
+        return sources.settings().threadNamePrefix() + "-" + role;
     }
 
     private List<Input> inputs(Collection<TopicPartition> partitions, Map<TopicPartition, Long> positions) {

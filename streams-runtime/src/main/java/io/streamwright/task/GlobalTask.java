@@ -14,8 +14,6 @@ import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.store.TaskStore;
-import io.streamwright.store.TaskStores;
-import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.store.changelog.Divergence;
 import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.committed.Checkpoint;
@@ -85,14 +83,9 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
                 environment,
                 settings.time(),
                 whole(parts),
-                this,
-                cursor -> TaskStores.open(new TaskStoresOptions(
-                        environment.taskId(),
-                        environment.stateDirectory().toPath(),
-                        stores(locations, builders),
-                        cursor,
-                        new StoreContext(environment, cursor),
-                        settings.stateMemoryMaxBytes())));
+                this::readOnly,
+                stores(locations, builders),
+                settings.stateMemoryMaxBytes());
         try {
             for (SubTopology part : parts) {
                 String store = storeOf(part);

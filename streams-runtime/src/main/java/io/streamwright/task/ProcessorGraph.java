@@ -12,7 +12,9 @@ import io.streamwright.processor.UsePartitionTimeOnInvalidTimestamp;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.InputSource;
 import io.streamwright.task.output.Output;
+import io.streamwright.task.time.OutputProgress;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.PartitionKeySerializer;
 import io.streamwright.topology.ProcessorNode;
@@ -88,11 +90,12 @@ final class ProcessorGraph {
         return node;
     }
 
-    SinkStep sink(String name) {
-        return (SinkStep) child(name);
+    /** Makes a sink report the timestamps that it writes. */
+    void reportTo(String sink, OutputProgress progress) {
+        ((SinkStep) child(sink)).reportTo(progress);
     }
 
-    SourceStep source(String name) {
+    InputSource source(String name) {
         return (SourceStep) child(name);
     }
 

@@ -115,7 +115,7 @@ final class RecordPipeline implements TransactionParticipant {
                 upstream);
         this.emissions =
                 new EmissionBudget(settings.transactionTimeoutMs(), context.environment()::monotonicMs, size, limits);
-        time.forEachSink((sink, progress) -> graph.sink(sink).reportTo(progress));
+        time.forEachSink(graph::reportTo);
         context.clocks().limitEmissions(emissions::takeResult);
     }
 

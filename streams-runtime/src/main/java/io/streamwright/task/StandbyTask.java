@@ -4,8 +4,6 @@ import io.streamwright.loop.LastSteps;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskReplica;
-import io.streamwright.store.TaskStores;
-import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.view.TaskView;
 import java.util.ArrayList;
@@ -33,17 +31,7 @@ public final class StandbyTask implements AutoCloseable {
     public StandbyTask(TaskDefinition definition, TaskEnvironment environment, TaskSettings settings) {
         this.id = environment.taskId();
         this.context = new TaskContext(
-                environment,
-                settings.time(),
-                definition.subTopology(),
-                definition.globals(),
-                cursor -> TaskStores.open(new TaskStoresOptions(
-                        id,
-                        environment.stateDirectory().toPath(),
-                        definition.stores(),
-                        cursor,
-                        new StoreContext(environment, cursor),
-                        0)));
+                environment, settings.time(), definition.subTopology(), definition.globals()::readOnly, definition.stores(), 0);
         this.replicas = TaskReplica.allOf(context.stores());
         try {
             definition.restoredThrough().forEach((store, processor) -> {

@@ -6,6 +6,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputRecord;
+import io.streamwright.task.input.InputSource;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.output.NoOutput;
 import io.streamwright.topology.SubTopology;
@@ -28,7 +29,7 @@ final class StoreFeed {
     private final TaskContext context;
     private final RecordFaults faults;
     private final ProcessorGraph graph;
-    private final SourceStep source;
+    private final InputSource source;
     private final Map<TopicPartition, InputQueue> queues = new LinkedHashMap<>();
     private boolean open;
     private long records;

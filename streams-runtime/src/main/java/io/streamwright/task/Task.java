@@ -11,8 +11,6 @@ import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.TaskWork;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
-import io.streamwright.store.TaskStores;
-import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.TaskActivity.Stage;
 import io.streamwright.task.TaskPhase.Event;
@@ -145,14 +143,9 @@ public final class Task {
                 environment,
                 settings.time(),
                 definition.subTopology(),
-                definition.globals(),
-                cursor -> TaskStores.open(new TaskStoresOptions(
-                        environment.taskId(),
-                        environment.stateDirectory().toPath(),
-                        definition.stores(),
-                        cursor,
-                        new StoreContext(environment, cursor),
-                        settings.stateMemoryMaxBytes())));
+                definition.globals()::readOnly,
+                definition.stores(),
+                settings.stateMemoryMaxBytes());
         this.watch = new TaskWatch(context.cursor(), definition.subTopology()::label);
         try {
             Output output = new TransactionOutput(this::append, partitionCount);

@@ -1,8 +1,11 @@
 package io.streamwright.task;
 
 import io.streamwright.processor.StateStore;
+import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TransactionId;
+import io.streamwright.store.TaskStore;
 import io.streamwright.store.TaskStores;
+import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.fault.Origin;
 import io.streamwright.task.input.TaskTime;
@@ -16,9 +19,10 @@ import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +43,7 @@ final class TaskContext implements TransactionalState {
     private final HeldOutput<Origin> heldOutput = rollback.register(new HeldOutput<>());
     private final TaskTime time = rollback.register(new TaskTime());
     private final Punctuations punctuations = rollback.register(new Punctuations());
-    private final TaskDefinition.GlobalStores globals;
+    private final BiFunction<String, StateStoreContext, Optional<StateStore>> globals;
     private final Map<String, Optional<StateStore>> readGlobals = new HashMap<>();
     private boolean commitRequested;
     private boolean hasOutput;
@@ -47,23 +51,31 @@ final class TaskContext implements TransactionalState {
     private @Nullable TransactionId transactionId;
 
     /**
-     * Creates the context.
+     * Creates the context and opens the stores.
      *
-     * @param openStores opens the stores, which read the current record from the given cursor
+     * @param globals returns a read-only view of a global store; empty if there is none of that name
+     * @param memoryMaxBytes see {@link TaskStoresOptions#memoryMaxBytes}
      */
     TaskContext(
             TaskEnvironment environment,
             TimeSettings timeSettings,
             SubTopology subTopology,
-            TaskDefinition.GlobalStores globals,
-            Function<Cursor, TaskStores> openStores) {
+            BiFunction<String, StateStoreContext, Optional<StateStore>> globals,
+            List<TaskStore> stores,
+            long memoryMaxBytes) {
         this.environment = environment;
         this.subTopology = subTopology;
         this.clocks = new OperatorClocks(subTopology);
         this.drops = rollback.register(new Drops(timeSettings.lateRecordsTopic(), environment::monotonicMs));
         this.maxAheadMs = timeSettings.maxAheadMs();
         this.globals = globals;
-        this.stores = openStores.apply(cursor);
+        this.stores = TaskStores.open(new TaskStoresOptions(
+                environment.taskId(),
+                environment.stateDirectory().toPath(),
+                stores,
+                cursor,
+                new StoreContext(environment, cursor),
+                memoryMaxBytes));
         rollback.register(this);
     }
 
@@ -101,7 +113,7 @@ final class TaskContext implements TransactionalState {
 
     /** Returns the task's read-only view of a global store; empty if there is none of that name. */
     Optional<StateStore> globalStore(String name) {
-        return readGlobals.computeIfAbsent(name, any -> globals.readOnly(name, new StoreContext(environment, cursor)));
+        return readGlobals.computeIfAbsent(name, any -> globals.apply(name, new StoreContext(environment, cursor)));
     }
 
     void countCachedUpdate() {
