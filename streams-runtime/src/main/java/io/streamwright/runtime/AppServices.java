@@ -4,6 +4,9 @@ import io.streamwright.loop.Clock;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.Supervisor;
+import io.streamwright.runtime.status.RestoreReports;
+import io.streamwright.runtime.status.StatusBoard;
+import io.streamwright.runtime.status.StatusSources;
 import io.streamwright.topology.Blueprint;
 
 /**

@@ -6,6 +6,7 @@ import io.streamwright.loop.LoopThread;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.runtime.reading.FollowerRetries;
 import io.streamwright.runtime.reading.RunLoop;
+import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.store.changelog.ChangelogFollower;
 import io.streamwright.store.changelog.RestoreTracker;
 import io.streamwright.task.GlobalTask;

@@ -6,6 +6,7 @@ import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExcept
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.StreamsApp.StateListener;
 import io.streamwright.runtime.reading.Supervisor;
+import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.transaction.TransactionFailedException;
 import java.time.Duration;
 import java.util.ArrayDeque;

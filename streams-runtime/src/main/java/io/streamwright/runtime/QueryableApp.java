@@ -17,6 +17,7 @@ import io.streamwright.runtime.query.AppStatus;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.query.MetadataQueries;
 import io.streamwright.runtime.query.StoreQueries;
+import io.streamwright.runtime.status.RestoreReports;
 import io.streamwright.state.HostInfo;
 import io.streamwright.topology.Blueprint;
 import java.time.Duration;

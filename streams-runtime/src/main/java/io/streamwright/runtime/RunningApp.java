@@ -19,6 +19,8 @@ import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
 import io.streamwright.runtime.query.MetadataQueries;
 import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
+import io.streamwright.runtime.status.ProgressMeter;
+import io.streamwright.runtime.status.StatusLoop;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.runtime.topics.TopicWatcher;
 import io.streamwright.store.rocksdb.DiskSpaceWait;

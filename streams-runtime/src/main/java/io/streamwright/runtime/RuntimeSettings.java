@@ -4,6 +4,7 @@ import io.streamwright.AutoOffsetReset;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.loop.Jitter;
+import io.streamwright.runtime.status.ErrorTimeline;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.time.TimeSettings;

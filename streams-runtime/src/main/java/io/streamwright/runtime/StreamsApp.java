@@ -14,6 +14,8 @@ import io.streamwright.loop.Clock;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.query.KeyLookup;
+import io.streamwright.runtime.status.StatusBoard;
+import io.streamwright.runtime.status.TaskReports;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.topology.Blueprint;
 import java.net.InetSocketAddress;

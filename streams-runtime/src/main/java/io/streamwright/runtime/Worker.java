@@ -13,6 +13,7 @@ import io.streamwright.metrics.TaskMeter;
 import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.reading.RunLoop;
+import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.runtime.topics.RepartitionPurge;
 import io.streamwright.store.Restorer;
 import io.streamwright.task.Task;

@@ -66,6 +66,19 @@ final class ArrowsTest {
             .resideInAPackage("io.streamwright.log.embedded");
 
     @ArchTest
+    static final ArchRule partsOfTheRuntime_haveNoCycle =
+            slices().matching("io.streamwright.runtime.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule partsOfTheRuntime_knowOnlyItsReports = noClasses()
+            .that()
+            .resideInAPackage("io.streamwright.runtime.*..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                    "io\\.streamwright\\.runtime\\.(?!(AppProgress|ErrorEvent|InstanceStatus|TaskReport|Wait)\\b)[A-Z].*");
+
+    @ArchTest
     static final ArchRule partsOfTheDsl_haveNoCycle =
             slices().matching("io.streamwright.dsl.(*)..").should().beFreeOfCycles();
 

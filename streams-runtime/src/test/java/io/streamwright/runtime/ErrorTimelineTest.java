@@ -16,6 +16,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.ErrorEvent.Outcome;
 import io.streamwright.runtime.ErrorEvent.Source;
+import io.streamwright.runtime.status.ErrorTimeline;
 import io.streamwright.task.fault.FaultKind;
 import io.streamwright.task.fault.FaultListener.Fate;
 import io.streamwright.testing.Fault;

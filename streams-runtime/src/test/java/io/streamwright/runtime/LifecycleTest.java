@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.loop.Clock;
+import io.streamwright.runtime.status.StatusBoard;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,11 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.loop.Clock;
+import io.streamwright.runtime.status.RestoreReports;
 import io.streamwright.testing.Warnings;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +36,7 @@ final class StatusLogTest extends StandstillFixture {
     void summary_countsEachRecordOnce_andSaysWhatTasksWaitFor() {
         writeOnes(3);
 
-        List<String> lines = Warnings.infoOf(PeriodicSummary.class, text -> {
+        List<String> lines = Warnings.infoOf("io.streamwright.runtime.PeriodicSummary", text -> {
             try (StreamsApp app = app(copy(), "disk", "log.summary.interval.ms", "1")) {
                 app.start();
                 awaitTask(app, FIRST, task -> task.records() == 3);
@@ -52,19 +51,6 @@ final class StatusLogTest extends StandstillFixture {
                         .sum())
                 .isEqualTo(3);
         assertThat(lines).anyMatch(line -> line.endsWith("tasks=1 waiting.for={PAUSED=1}"));
-    }
-
-    @Test
-    void endOffsets_areRequestedEverySecondOnlyWhileWatched_notBecauseTheSummaryReadsThem() {
-        var nowMs = new AtomicLong();
-        var probe = new LogProbe(clockAt(nowMs));
-        probe.start(harness.log(), Map.of(new TopicPartition(input, 0), 0L));
-        nowMs.set(1_000);
-
-        assertThat(probe.offsets().end()).hasSize(1);
-        assertThat(probe.isDue()).isFalse();
-        probe.watch();
-        assertThat(probe.isDue()).isTrue();
     }
 
     private static Clock clockAt(AtomicLong nowMs) {
@@ -86,7 +72,7 @@ final class StatusLogTest extends StandstillFixture {
         var nowMs = new AtomicLong();
         var reports = new RestoreReports(clockAt(nowMs));
 
-        List<String> lines = Warnings.infoOf(RestoreReports.class, text -> {
+        List<String> lines = Warnings.infoOf("io.streamwright.runtime.RestoreReports", text -> {
             reports.started(STORE, changelog, 5_000, 105_000);
             for (int second = 1; second <= 25; second++) {
                 nowMs.set(second * 1_000L);

@@ -17,15 +17,19 @@ public final class Warnings {
     private Warnings() {}
 
     public static List<String> of(Class<?> source, Runnable action) {
-        return capture(source, "WARN", LocationAwareLogger.WARN_INT, captured -> action.run());
+        return capture(source.getName(), "WARN", LocationAwareLogger.WARN_INT, captured -> action.run());
     }
 
     /** Captures the lines at level info. The action is given the text so far, so that it can wait for a line. */
     public static List<String> infoOf(Class<?> source, Consumer<Supplier<String>> action) {
+        return infoOf(source.getName(), action);
+    }
+
+    public static List<String> infoOf(String source, Consumer<Supplier<String>> action) {
         return capture(source, "INFO", LocationAwareLogger.INFO_INT, action);
     }
 
-    private static List<String> capture(Class<?> source, String name, int wanted, Consumer<Supplier<String>> action) {
+    private static List<String> capture(String source, String name, int wanted, Consumer<Supplier<String>> action) {
         Logger logger = LoggerFactory.getLogger(source);
         var captured = new ByteArrayOutputStream();
         PrintStream original = System.err;
@@ -39,7 +43,7 @@ public final class Warnings {
         }
         return captured.toString(UTF_8)
                 .lines()
-                .filter(line -> line.contains(name + " " + source.getName()))
+                .filter(line -> line.contains(name + " " + source))
                 .toList();
     }
 

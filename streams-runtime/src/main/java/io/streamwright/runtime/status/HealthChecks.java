@@ -1,6 +1,7 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import io.streamwright.runtime.InstanceStatus.Health;
+import io.streamwright.runtime.TaskReport;
 import io.streamwright.runtime.TaskReport.Restore;
 import java.util.List;
 import java.util.Optional;

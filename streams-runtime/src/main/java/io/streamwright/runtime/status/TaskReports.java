@@ -1,11 +1,14 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
-import io.streamwright.runtime.StatusBoard.OpenTask;
+import io.streamwright.runtime.InstanceStatus;
+import io.streamwright.runtime.TaskReport;
 import io.streamwright.runtime.TaskReport.Input;
 import io.streamwright.runtime.TaskReport.Restore;
 import io.streamwright.runtime.TaskReport.Role;
+import io.streamwright.runtime.Wait;
+import io.streamwright.runtime.status.StatusBoard.OpenTask;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.task.TaskEnvironment;
 import io.streamwright.task.TaskStatus;
@@ -25,7 +28,7 @@ import org.apache.kafka.common.TopicPartition;
  * Builds the reports on an instance's tasks from what workers and the {@link LogProbe} have published, without waiting
  * for either. An instance of this class stands for one moment, and is confined to its creator's thread.
  */
-final class TaskReports {
+public final class TaskReports {
 
     private static final Comparator<TopicPartition> BY_NAME =
             Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
@@ -34,7 +37,7 @@ final class TaskReports {
     private final Observation seen;
     private final Diagnosis diagnosis;
 
-    TaskReports(StatusSources sources) {
+    public TaskReports(StatusSources sources) {
         this.sources = sources;
         this.seen = Observation.of(sources);
         this.diagnosis = new Diagnosis(sources, seen);
@@ -46,7 +49,7 @@ final class TaskReports {
      * @param state the name of the application's state
      * @param isActive whether it is running or rebalancing
      */
-    InstanceStatus instance(String state, boolean hasFailed, boolean isActive, boolean isRebalancing) {
+    public InstanceStatus instance(String state, boolean hasFailed, boolean isActive, boolean isRebalancing) {
         List<TaskReport> tasks = all();
         return new InstanceStatus(
                 sources.settings().applicationId(),

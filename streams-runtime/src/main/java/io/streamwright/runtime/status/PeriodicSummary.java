@@ -1,6 +1,8 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import io.streamwright.metrics.TaskCounters;
+import io.streamwright.runtime.TaskReport;
+import io.streamwright.runtime.Wait;
 import io.streamwright.task.TaskStatus;
 import java.util.EnumMap;
 import java.util.List;
@@ -11,7 +13,8 @@ import org.slf4j.LoggerFactory;
 /** Logs an instance's work once per {@code log.summary.interval.ms}. Confined to the {@link StatusLoop}. */
 final class PeriodicSummary {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PeriodicSummary.class);
+    /** Has the name that docs/operating.md lists, which logging configurations refer to. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.streamwright.runtime.PeriodicSummary");
 
     private final StatusSources sources;
     private final long intervalMs;

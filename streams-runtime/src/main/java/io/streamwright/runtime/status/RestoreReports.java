@@ -1,4 +1,4 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.StateRestoreListener;
@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes restoration progress to the log, the instance's status and the user's listener. Thread-safe. */
-final class RestoreReports implements RestoreProgress {
-    private static final Logger LOG = LoggerFactory.getLogger(RestoreReports.class);
+public final class RestoreReports implements RestoreProgress {
+    /** Has the name that docs/operating.md lists, which logging configurations refer to. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.streamwright.runtime.RestoreReports");
 
     static final long LOG_INTERVAL_MS = 10_000;
 
@@ -33,7 +34,7 @@ final class RestoreReports implements RestoreProgress {
     // Volatile: set before the workers start.
     private volatile @Nullable StateRestoreListener listener;
 
-    RestoreReports(Clock clock) {
+    public RestoreReports(Clock clock) {
         this.clock = clock;
     }
 
@@ -47,11 +48,11 @@ final class RestoreReports implements RestoreProgress {
                 .toList();
     }
 
-    void listener(StateRestoreListener newListener) {
+    public void listener(StateRestoreListener newListener) {
         listener = newListener;
     }
 
-    StandbyReports standbys() {
+    public StandbyReports standbys() {
         return standbys;
     }
 

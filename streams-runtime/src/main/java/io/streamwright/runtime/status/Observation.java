@@ -1,9 +1,10 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
-import io.streamwright.runtime.StatusBoard.OpenTask;
+import io.streamwright.runtime.ErrorEvent;
 import io.streamwright.runtime.TaskReport.Restore;
+import io.streamwright.runtime.status.StatusBoard.OpenTask;
 import io.streamwright.task.TaskStatus;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The lock is never held during a call to the log. Times are milliseconds of a monotonic clock.
  */
-final class LogProbe {
+public final class LogProbe {
 
     /** How long a request may wait for its response before that counts as an outage. */
     static final long OUTAGE_AFTER_MS = 3_000;
@@ -56,7 +56,7 @@ final class LogProbe {
     }
 
     /** For the next minute, makes look-ups more frequent and finds the transactional ids of open transactions. */
-    synchronized void watch() {
+    public synchronized void watch() {
         watchedUntilMs = clock.monotonicMs() + WATCHED_FOR_MS;
     }
 

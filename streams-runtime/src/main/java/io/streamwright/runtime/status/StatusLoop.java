@@ -1,4 +1,4 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.assign.TaskSpec;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The thread that drives the {@link LogProbe} and the {@link PeriodicSummary}, so that both go on while workers are
  * held up. Thread-safe.
  */
-final class StatusLoop implements AutoCloseable {
+public final class StatusLoop implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StatusLoop.class);
 
@@ -31,7 +31,7 @@ final class StatusLoop implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private final LoopThread thread;
 
-    StatusLoop(String name, StatusSources sources, LogClient log, long summaryIntervalMs) {
+    public StatusLoop(String name, StatusSources sources, LogClient log, long summaryIntervalMs) {
         this.sources = sources;
         this.log = log;
         this.summary = new PeriodicSummary(sources, summaryIntervalMs);

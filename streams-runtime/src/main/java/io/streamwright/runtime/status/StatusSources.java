@@ -1,4 +1,4 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import io.streamwright.loop.Clock;
 import io.streamwright.runtime.query.LocalTasks;
@@ -8,7 +8,7 @@ import io.streamwright.topology.Blueprint;
 import java.nio.file.Path;
 
 /** The parts of an instance from which its status is read. */
-record StatusSources(
+public record StatusSources(
         Blueprint topology,
         Settings settings,
         Clock clock,
@@ -18,6 +18,6 @@ record StatusSources(
         RestoreReports restoreReports) {
 
     /** The settings that reports quote. */
-    record Settings(
+    public record Settings(
             String applicationId, String logAddress, Path stateDirectory, String threadNamePrefix, TaskSettings task) {}
 }

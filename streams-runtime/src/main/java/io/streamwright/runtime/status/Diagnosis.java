@@ -1,16 +1,18 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
-import static io.streamwright.runtime.Wording.count;
-import static io.streamwright.runtime.Wording.duration;
-import static io.streamwright.runtime.Wording.names;
-import static io.streamwright.runtime.Wording.time;
+import static io.streamwright.runtime.status.Wording.count;
+import static io.streamwright.runtime.status.Wording.duration;
+import static io.streamwright.runtime.status.Wording.names;
+import static io.streamwright.runtime.status.Wording.time;
 
 import io.streamwright.log.TransactionListing;
 import io.streamwright.processor.TaskId;
-import io.streamwright.runtime.StatusBoard.OpenTask;
+import io.streamwright.runtime.ErrorEvent;
 import io.streamwright.runtime.TaskReport.Input;
 import io.streamwright.runtime.TaskReport.Restore;
+import io.streamwright.runtime.Wait;
 import io.streamwright.runtime.Wait.Kind;
+import io.streamwright.runtime.status.StatusBoard.OpenTask;
 import io.streamwright.store.rocksdb.DiskSpaceWait;
 import io.streamwright.task.TaskActivity;
 import io.streamwright.task.TaskActivity.Stage;

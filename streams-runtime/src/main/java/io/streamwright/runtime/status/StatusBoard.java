@@ -1,4 +1,4 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.loop.Clock;
@@ -21,9 +21,9 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Thread-safe. The lock is taken once per batch of work, never per record.
  */
-final class StatusBoard {
+public final class StatusBoard {
     /** The state that the global stores publish once they are restored. */
-    static final String FOLLOWING = "FOLLOWING";
+    public static final String FOLLOWING = "FOLLOWING";
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -42,29 +42,29 @@ final class StatusBoard {
     // Volatile: set by the starting thread.
     private volatile Optional<String> startupStep = Optional.empty();
 
-    StatusBoard(Clock clock) {
+    public StatusBoard(Clock clock) {
         this.probe = new LogProbe(clock);
         this.errors = new ErrorTimeline(clock);
     }
 
-    LogProbe probe() {
+    public LogProbe probe() {
         return probe;
     }
 
-    ErrorTimeline errors() {
+    public ErrorTimeline errors() {
         return errors;
     }
 
     /** Notes the call to the log that the start of the application waits for; empty between calls. */
-    void startupStep(Optional<String> step) {
+    public void startupStep(Optional<String> step) {
         startupStep = step;
     }
 
-    Optional<String> startupStep() {
+    public Optional<String> startupStep() {
         return startupStep;
     }
 
-    void opened(OpenTask task) {
+    public void opened(OpenTask task) {
         open.put(task.spec().id(), task);
     }
 
@@ -72,7 +72,7 @@ final class StatusBoard {
         return Map.copyOf(open);
     }
 
-    void publish(TaskId task, TaskStatus status) {
+    public void publish(TaskId task, TaskStatus status) {
         lock.lock();
         try {
             if (!status.equals(statuses.put(task, status))) {
@@ -85,7 +85,7 @@ final class StatusBoard {
     }
 
     /** Returns the input offsets that a task has yet to process; NaN until that is known for all its partitions. */
-    double lag(TaskId task) {
+    public double lag(TaskId task) {
         TaskStatus status;
         lock.lock();
         try {
@@ -107,7 +107,7 @@ final class StatusBoard {
     }
 
     /** Removes the status of a task that left its worker, keeping its counters in the totals. */
-    void moved(TaskId task) {
+    public void moved(TaskId task) {
         open.remove(task);
         lock.lock();
         try {
@@ -126,7 +126,7 @@ final class StatusBoard {
      * Wakes the threads in {@link #awaitChange} although no task status changed, for example after a state transition
      * of the application.
      */
-    void signal() {
+    public void signal() {
         lock.lock();
         try {
             version++;
@@ -137,7 +137,7 @@ final class StatusBoard {
     }
 
     /** Returns all statuses and the board's version, which grows with each change. */
-    Snapshot snapshot() {
+    public Snapshot snapshot() {
         lock.lock();
         try {
             return new Snapshot(version, Map.copyOf(statuses), former);
@@ -151,7 +151,7 @@ final class StatusBoard {
      *
      * @param seenVersion the change counter of the caller's last snapshot; the call returns at once if it is outdated
      */
-    void awaitChange(long seenVersion, Duration timeout) throws InterruptedException {
+    public void awaitChange(long seenVersion, Duration timeout) throws InterruptedException {
         lock.lock();
         try {
             long left = timeout.toNanos();
@@ -170,8 +170,8 @@ final class StatusBoard {
      * @param former the summed counters, such as records and commits, of tasks that were revoked or moved to another
      *     thread
      */
-    record Snapshot(long version, Map<TaskId, TaskStatus> statuses, TaskCounters former) {}
+    public record Snapshot(long version, Map<TaskId, TaskStatus> statuses, TaskCounters former) {}
 
     /** An active task and the name of the thread that has opened it. */
-    record OpenTask(TaskSpec spec, String thread, TaskWatch watch) {}
+    public record OpenTask(TaskSpec spec, String thread, TaskWatch watch) {}
 }

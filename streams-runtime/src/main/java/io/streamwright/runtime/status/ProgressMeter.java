@@ -1,9 +1,10 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import io.streamwright.WaitingWindows;
 import io.streamwright.log.LogClient;
 import io.streamwright.metrics.TaskCounters;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.AppProgress;
 import io.streamwright.task.TaskEnvironment;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.task.time.UpstreamMonitor;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.TopicPartition;
  * <p>All tasks must be caught up at the same moment, so the meter reads their statuses, then the end offsets, then the
  * statuses again. The instance is caught up if no status changed and no input lags.
  */
-final class ProgressMeter {
+public final class ProgressMeter {
     private final StatusBoard board;
     private final LogClient log;
     private final IntSupplier tasks;
@@ -30,14 +31,14 @@ final class ProgressMeter {
      *
      * @param tasks supplies the number of local tasks, including the global task
      */
-    ProgressMeter(StatusBoard board, LogClient log, IntSupplier tasks, UpstreamMonitor upstream) {
+    public ProgressMeter(StatusBoard board, LogClient log, IntSupplier tasks, UpstreamMonitor upstream) {
         this.upstream = upstream;
         this.board = board;
         this.log = log;
         this.tasks = tasks;
     }
 
-    AppProgress read() {
+    public AppProgress read() {
         StatusBoard.Snapshot before = board.snapshot();
         Map<TopicPartition, Long> consumed = new HashMap<>();
         TaskCounters counted = before.former();

@@ -1,4 +1,4 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import io.streamwright.log.TransactionListing;
 import java.util.Map;

@@ -1,5 +1,6 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
+import io.streamwright.runtime.TaskReport;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Locale;

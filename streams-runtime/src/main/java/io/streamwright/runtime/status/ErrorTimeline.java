@@ -1,4 +1,4 @@
-package io.streamwright.runtime;
+package io.streamwright.runtime.status;
 
 import com.google.common.base.Ascii;
 import io.streamwright.errors.ErrorCategory;
@@ -7,6 +7,7 @@ import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExcept
 import io.streamwright.errors.TransactionErrorResponse.Action;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.ErrorEvent;
 import io.streamwright.runtime.ErrorEvent.Outcome;
 import io.streamwright.runtime.ErrorEvent.Source;
 import io.streamwright.task.TaskFailure;
@@ -25,9 +26,9 @@ import java.util.function.Predicate;
  * <p>Repetitions of an error are counted in one event, so that a flood of bad records does not displace other errors.
  * Thread-safe.
  */
-final class ErrorTimeline implements ErrorListener, FaultListener {
+public final class ErrorTimeline implements ErrorListener, FaultListener {
 
-    static final int MAX_EVENTS = 500;
+    public static final int MAX_EVENTS = 500;
 
     /** An error is a repetition if one with the same {@link Pattern} occurred at most this long before. */
     static final long REPETITION_MS = 60_000;
@@ -44,7 +45,7 @@ final class ErrorTimeline implements ErrorListener, FaultListener {
     // Volatile: written under the lock, and read without it after every commit and poll.
     private volatile boolean hasRetrying;
 
-    ErrorTimeline(Clock clock) {
+    public ErrorTimeline(Clock clock) {
         this.clock = clock;
     }
 
@@ -108,7 +109,7 @@ final class ErrorTimeline implements ErrorListener, FaultListener {
     }
 
     /** Adds the failure of a task or of the calling thread, with the response of the uncaught exception handler. */
-    void uncaught(Throwable failure, StreamThreadExceptionResponse response) {
+    public void uncaught(Throwable failure, StreamThreadExceptionResponse response) {
         Optional<TaskId> task = failure instanceof StreamsException known ? known.taskId() : Optional.empty();
         Throwable cause =
                 failure instanceof TaskFailure ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
@@ -173,12 +174,12 @@ final class ErrorTimeline implements ErrorListener, FaultListener {
                 Outcome.RECOVERED);
     }
 
-    void closed(TaskId task) {
+    public void closed(TaskId task) {
         resolve(entry -> entry.isOf(task), Outcome.TASK_CLOSED);
     }
 
     /** Ends all retries, because the application has stopped. */
-    void stopped() {
+    public void stopped() {
         resolve(entry -> true, Outcome.SHUT_DOWN);
     }
 
@@ -199,7 +200,7 @@ final class ErrorTimeline implements ErrorListener, FaultListener {
     }
 
     /** Returns the events, oldest first. */
-    synchronized List<ErrorEvent> events() {
+    public synchronized List<ErrorEvent> events() {
         return entries.stream().map(Entry::event).toList();
     }
 
