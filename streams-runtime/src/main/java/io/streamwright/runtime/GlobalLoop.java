@@ -10,7 +10,7 @@ import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.store.changelog.ChangelogFollower;
 import io.streamwright.store.changelog.RestoreTracker;
 import io.streamwright.task.GlobalTask;
-import io.streamwright.task.TaskEnvironment;
+import io.streamwright.task.graph.TaskEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

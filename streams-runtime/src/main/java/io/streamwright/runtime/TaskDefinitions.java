@@ -12,7 +12,7 @@ import io.streamwright.store.TaskStore;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.TaskDefinition;
-import io.streamwright.task.TaskEnvironment;
+import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;

@@ -2,6 +2,7 @@ package io.streamwright.task;
 
 import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.graph.TaskContext;
 
 /**
  * Decides when a task must stop adding work to its transaction.

@@ -43,7 +43,8 @@ final class PackageMap {
             store         : PUBLIC topology loop metrics log
             store.rocksdb : PUBLIC topology loop lock rocksdb metrics log store
             transaction   : PUBLIC topology loop metrics log store
-            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback
+            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph
+            task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback
             task.rollback :
             task.input    : PUBLIC loop log task.rollback
             task.time     : PUBLIC topology loop log assign task.input
@@ -51,7 +52,7 @@ final class PackageMap {
             task.fault    : PUBLIC loop log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
-            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time
+            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time task.graph
             micrometer    : loop runtime
             reset         : . errors loop log runtime
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time

@@ -32,7 +32,7 @@ import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.Wait.Kind;
 import io.streamwright.state.Stores;
-import io.streamwright.task.TaskEnvironment;
+import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;

@@ -5,7 +5,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.metrics.TaskCounters;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskStatus;
-import io.streamwright.task.TaskWatch;
+import io.streamwright.task.graph.TaskWatch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 /**
  * Internal: a task's output: topic lookup, partitioning and appending to the transaction.
  *
- * <p>Runs on the thread of the worker that owns the task. May use {@code transaction}, {@code log} and the API.
- * Independent of the processor graph and the exception handlers.
+ * <p>Runs on the thread of the worker that owns the task. May use {@code task.rollback}, {@code transaction}, {@code log}
+ * and the API. Independent of the processor graph and the exception handlers.
  */
 @NullMarked
 package io.streamwright.task.output;

@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.StreamsMetrics;
 import io.streamwright.loop.Clock;
@@ -37,7 +37,7 @@ public record TaskEnvironment(
     }
 
     /** Returns monotonic time in milliseconds, for measuring durations. */
-    long monotonicMs() {
+    public long monotonicMs() {
         return clock.monotonicMs();
     }
 

@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.RecordContext;

@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.processor.TimestampExtractor;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owner: the thread that owns the store.
  */
-final class StoreFeed {
+public final class StoreFeed {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFeed.class);
     private static final long NO_DEADLINE = Long.MAX_VALUE;
 
@@ -42,7 +42,7 @@ final class StoreFeed {
      * @param handlers the exception handlers, whose dead letters are discarded
      * @param defaultExtractor used if the source has no timestamp extractor
      */
-    StoreFeed(SubTopology part, TaskContext context, RecordHandlers handlers, TimestampExtractor defaultExtractor) {
+    public StoreFeed(SubTopology part, TaskContext context, RecordHandlers handlers, TimestampExtractor defaultExtractor) {
         this.context = context;
         NoOutput output = new NoOutput(part.id());
         this.faults = new RecordFaults(handlers.withoutDeadLetters(), output, context.heldOutput());
@@ -50,17 +50,17 @@ final class StoreFeed {
         this.source = graph.source(part.nodes().get(0).name());
     }
 
-    RecordFaults faults() {
+    public RecordFaults faults() {
         return faults;
     }
 
     /** Returns how many records were processed, those that were repeated included. */
-    long records() {
+    public long records() {
         return records;
     }
 
     /** Restores a batch. The timestamp extractor sees the same partition times as when the records were processed. */
-    void processAll(FetchedRecords fetched) {
+    public void processAll(FetchedRecords fetched) {
         InputQueue queue = queue(fetched.partition());
         queue.reset(fetched.nextOffset(), context.stores().partitionTime(fetched.partition()));
         try {
@@ -91,7 +91,7 @@ final class StoreFeed {
     }
 
     /** Creates and initializes the processor, unless it is running. */
-    void open() {
+    public void open() {
         if (!open) {
             open = true; // a processor whose init fails is closed too
             graph.init();
@@ -103,7 +103,7 @@ final class StoreFeed {
      *
      * @param deadlineMs the monotonic time after which no further record is started
      */
-    long process(FetchedRecords fetched, int maxRecords, long deadlineMs) {
+    public long process(FetchedRecords fetched, int maxRecords, long deadlineMs) {
         open();
         InputQueue queue = queue(fetched.partition());
         queue.reset(fetched.nextOffset(), queue.partitionTime());
@@ -131,7 +131,7 @@ final class StoreFeed {
     }
 
     /** Closes the processor, whose fields are not transactional. The next record gets a new one. */
-    void close() {
+    public void close() {
         faults.rewound();
         queues.clear();
         if (open) {

@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.loop.Clock;
 import io.streamwright.metrics.MetricGroup;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-abstract class GraphNode {
+public abstract class GraphNode {
     private final String name;
     private final OperatorClocks.Node time;
     private final Clock clock;
@@ -33,7 +33,7 @@ abstract class GraphNode {
         return time;
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 

@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class Punctuations implements TransactionalState {
+public final class Punctuations implements TransactionalState {
     /**
      * The maximum number of punctuations whose due times are saved in the committed offset metadata, which has a size
      * limit.
@@ -92,16 +92,16 @@ final class Punctuations implements TransactionalState {
     }
 
     /** Returns whether a stream-time punctuation is due. Called for every record, so it costs only one comparison. */
-    boolean isStreamTimeDue(long streamTime) {
+    public boolean isStreamTimeDue(long streamTime) {
         return streamTime >= nextStreamTime;
     }
 
-    boolean hasStreamTimeSchedule() {
+    public boolean hasStreamTimeSchedule() {
         return nextStreamTime != Long.MAX_VALUE;
     }
 
     /** Returns when the next wall-clock punctuation is due, in milliseconds since the epoch. */
-    long nextWallClockMs() {
+    public long nextWallClockMs() {
         return earliest(PunctuationType.WALL_CLOCK_TIME);
     }
 
@@ -110,7 +110,7 @@ final class Punctuations implements TransactionalState {
      *
      * @param time the current stream time or wall-clock time
      */
-    void punctuate(PunctuationType type, long time, Predicate<GraphNode> nodes, Runner runner) {
+    public void punctuate(PunctuationType type, long time, Predicate<GraphNode> nodes, Runner runner) {
         for (Schedule schedule : List.copyOf(schedules)) {
             if (schedule.type == type
                     && time >= schedule.dueMs
@@ -149,7 +149,7 @@ final class Punctuations implements TransactionalState {
     public void rewound() {}
 
     /** Initializes the processors, whose schedules continue from the committed due times. */
-    void restore(SavedTimes committed, Runnable initProcessors) {
+    public void restore(SavedTimes committed, Runnable initProcessors) {
         restored = committed;
         try {
             initProcessors.run();
@@ -165,7 +165,7 @@ final class Punctuations implements TransactionalState {
      * @param transactionIsEmpty whether the transaction processed and wrote nothing; frequent wall-clock punctuations
      *     then keep their previously saved time, so that they cause no commit
      */
-    void save(SavedTimes saved, boolean transactionIsEmpty) {
+    public void save(SavedTimes saved, boolean transactionIsEmpty) {
         for (Schedule schedule :
                 schedules.stream().filter(any -> any.durable).limit(MAX_SAVED).toList()) {
             if (!transactionIsEmpty
@@ -192,7 +192,7 @@ final class Punctuations implements TransactionalState {
     }
 
     /** Calls a punctuator with its processor as the current node. */
-    interface Runner {
+    public interface Runner {
         void run(GraphNode node, Punctuator punctuator, long time);
     }
 

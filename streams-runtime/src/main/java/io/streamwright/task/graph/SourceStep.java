@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;

@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class Drops implements TransactionalState {
+public final class Drops implements TransactionalState {
     private static final int FIRST_WARNINGS = 5;
     private static final long WARNING_INTERVAL_MS = 60_000;
     private static final String HEADER_PREFIX = "__streams.errors.";
@@ -100,7 +100,7 @@ final class Drops implements TransactionalState {
         return total;
     }
 
-    Map<DropSite, Long> bySite() {
+    public Map<DropSite, Long> bySite() {
         return Collections.unmodifiableMap(counts);
     }
 }

@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class Cursor implements CurrentRecord {
+public final class Cursor implements CurrentRecord {
     /**
      * The empty headers returned when there is no current record. The instance is shared, so callers must copy it
      * before keeping it.
@@ -34,7 +34,7 @@ final class Cursor implements CurrentRecord {
     private Frame frame = new Frame();
 
     /** Moves to a record that is about to be deserialized. */
-    void enterRecord(TopicPartition partition, LogRecord raw) {
+    public void enterRecord(TopicPartition partition, LogRecord raw) {
         if (++frame.records > RECORDS_PER_FRAME) {
             GraphNode node = frame.node;
             frame = new Frame();
@@ -49,14 +49,14 @@ final class Cursor implements CurrentRecord {
     }
 
     /** Moves to a record that is about to be processed, with its extracted timestamp. */
-    void enterRecord(TopicPartition partition, LogRecord raw, long timestamp) {
+    public void enterRecord(TopicPartition partition, LogRecord raw, long timestamp) {
         enterRecord(partition, raw);
         frame.inputTimestamp = timestamp;
         frame.timestamp = timestamp;
     }
 
     /** Starts work without an input record, such as a punctuation or a flush before a commit. */
-    void enterWithoutRecord(long timestamp) {
+    public void enterWithoutRecord(long timestamp) {
         frame = new Frame();
         frame.inputTimestamp = timestamp;
         frame.timestamp = timestamp;
@@ -68,7 +68,7 @@ final class Cursor implements CurrentRecord {
         return frame.node;
     }
 
-    void moveTo(@Nullable GraphNode node) {
+    public void moveTo(@Nullable GraphNode node) {
         frame.node = node;
     }
 

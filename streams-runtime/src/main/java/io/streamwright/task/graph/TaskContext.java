@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class TaskContext implements TransactionalState {
+public final class TaskContext implements TransactionalState {
     private final TaskEnvironment environment;
     private final RollbackRegistry rollback = new RollbackRegistry();
     private final Cursor cursor = new Cursor();
@@ -56,7 +56,7 @@ final class TaskContext implements TransactionalState {
      * @param globals returns a read-only view of a global store; empty if there is none of that name
      * @param memoryMaxBytes see {@link TaskStoresOptions#memoryMaxBytes}
      */
-    TaskContext(
+    public TaskContext(
             TaskEnvironment environment,
             TimeSettings timeSettings,
             SubTopology subTopology,
@@ -79,35 +79,35 @@ final class TaskContext implements TransactionalState {
         rollback.register(this);
     }
 
-    TaskEnvironment environment() {
+    public TaskEnvironment environment() {
         return environment;
     }
 
-    RollbackRegistry rollback() {
+    public RollbackRegistry rollback() {
         return rollback;
     }
 
-    Cursor cursor() {
+    public Cursor cursor() {
         return cursor;
     }
 
-    TaskTime time() {
+    public TaskTime time() {
         return time;
     }
 
-    Punctuations punctuations() {
+    public Punctuations punctuations() {
         return punctuations;
     }
 
-    HeldOutput<Origin> heldOutput() {
+    public HeldOutput<Origin> heldOutput() {
         return heldOutput;
     }
 
-    TaskStores stores() {
+    public TaskStores stores() {
         return stores;
     }
 
-    StateStore store(String name) {
+    public StateStore store(String name) {
         return stores.store(name);
     }
 
@@ -121,19 +121,19 @@ final class TaskContext implements TransactionalState {
     }
 
     /** Returns how many table updates wait in caches. */
-    long cachedUpdates() {
+    public long cachedUpdates() {
         return cachedUpdates;
     }
 
-    void clearCachedUpdates() {
+    public void clearCachedUpdates() {
         cachedUpdates = 0;
     }
 
-    void requestCommit() {
+    public void requestCommit() {
         commitRequested = true;
     }
 
-    OperatorClocks clocks() {
+    public OperatorClocks clocks() {
         return clocks;
     }
 
@@ -152,26 +152,26 @@ final class TaskContext implements TransactionalState {
     }
 
     /** Returns whether the open transaction has output or store writes. */
-    boolean hasWrites() {
+    public boolean hasWrites() {
         return hasOutput || stores.uncommittedBytes() > 0;
     }
 
-    Drops drops() {
+    public Drops drops() {
         return drops;
     }
 
     /** Returns the number of records that operators dropped, including in aborted transactions. */
-    long dropped() {
+    public long dropped() {
         return drops.total();
     }
 
     /** Returns the context of the current record, for an exception handler. */
-    FaultContext faultContext(GraphNode node) {
+    public FaultContext faultContext(GraphNode node) {
         return faultContext(node.name(), label(node.name()));
     }
 
     /** As {@link #faultContext(GraphNode)}, for a node that needs it per record and therefore keeps its label. */
-    FaultContext faultContext(String node, String label) {
+    public FaultContext faultContext(String node, String label) {
         return new FaultContext(
                 environment.taskId(), node, label, cursor.inputTimestamp(), cursor.partition(), cursor.raw());
     }
@@ -182,12 +182,12 @@ final class TaskContext implements TransactionalState {
     }
 
     /** Describes the current record and node for error messages. */
-    String location() {
+    public String location() {
         return cursor.describe(subTopology::label);
     }
 
     /** Marks the start of the next transaction, given its first offset in each input partition. */
-    void transactionBeginsAt(Map<TopicPartition, Long> startOffsets) {
+    public void transactionBeginsAt(Map<TopicPartition, Long> startOffsets) {
         transactionId = new TransactionId(environment.taskId(), startOffsets);
     }
 
@@ -200,11 +200,11 @@ final class TaskContext implements TransactionalState {
     }
 
     /** Returns the timestamp for work without an input record: stream time if known, otherwise wall-clock time. */
-    long workTimeMs() {
+    public long workTimeMs() {
         return time.streamTime() == TaskTime.UNKNOWN ? environment.clock().nowMs() : time.streamTime();
     }
 
-    boolean isCommitRequested() {
+    public boolean isCommitRequested() {
         return commitRequested;
     }
 

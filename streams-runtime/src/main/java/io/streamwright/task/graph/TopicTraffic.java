@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.metrics.MetricGroup;
 import java.util.HashMap;

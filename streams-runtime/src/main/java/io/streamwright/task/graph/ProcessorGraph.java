@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.errors.StreamsException;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class ProcessorGraph {
+public final class ProcessorGraph {
     /** Extractors that return a valid record timestamp unchanged. */
     private static final Set<Class<?>> TAKE_RECORD_TIMESTAMP = Set.of(
             FailOnInvalidTimestamp.class, LogAndSkipOnInvalidTimestamp.class, UsePartitionTimeOnInvalidTimestamp.class);
@@ -58,7 +58,7 @@ final class ProcessorGraph {
      *
      * @param defaultExtractor used by sources without their own extractor
      */
-    ProcessorGraph(
+    public ProcessorGraph(
             SubTopology subTopology,
             TaskContext task,
             Output output,
@@ -91,16 +91,16 @@ final class ProcessorGraph {
     }
 
     /** Makes a sink report the timestamps that it writes. */
-    void reportTo(String sink, OutputProgress progress) {
+    public void reportTo(String sink, OutputProgress progress) {
         ((SinkStep) child(sink)).reportTo(progress);
     }
 
-    InputSource source(String name) {
+    public InputSource source(String name) {
         return (SourceStep) child(name);
     }
 
     /** Adds the metrics of each node, and of the topics that the sources read through the given queues. */
-    void publishMetrics(MetricGroup taskMetrics, Collection<InputQueue> queues) {
+    public void publishMetrics(MetricGroup taskMetrics, Collection<InputQueue> queues) {
         Set<String> buffers = new HashSet<>(task.stores().suppressionBuffers());
         for (GraphNode node : nodes.values()) {
             MetricGroup group = taskMetrics.child("stream-processor-node-metrics", "processor-node-id", node.name());
@@ -126,7 +126,7 @@ final class ProcessorGraph {
      * @throws KafkaException if an output topic is missing or invalid
      * @throws io.streamwright.transaction.LogCallFailedException if a topic lookup fails
      */
-    void init() {
+    public void init() {
         for (String topic : outputTopics) {
             KafkaException refusal = output.lookUp(topic);
             if (refusal != null) {
@@ -138,23 +138,23 @@ final class ProcessorGraph {
     }
 
     /** Makes each node forward its cached table updates and due results before a commit, parents before children. */
-    void emitPending() {
+    public void emitPending() {
         task.cursor().enterWithoutRecord(task.workTimeMs());
         nodes.values().forEach(GraphNode::emitPending);
     }
 
     /** Forwards cached table updates ahead of the commit, parents before children. */
-    void flushCaches() {
+    public void flushCaches() {
         task.cursor().enterWithoutRecord(task.workTimeMs());
         nodes.values().forEach(GraphNode::flushCache);
     }
 
-    void prefetchCaches(int[] keyHashes) {
+    public void prefetchCaches(int[] keyHashes) {
         nodes.values().forEach(node -> node.prefetchCache(keyHashes));
     }
 
     /** Closes all processors, then throws the first failure with the others suppressed. */
-    void close() {
+    public void close() {
         RuntimeException failure = null;
         for (GraphNode node : nodes.values()) {
             try {

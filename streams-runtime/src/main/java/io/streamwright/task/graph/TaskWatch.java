@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.log.LogRecord;
 import java.util.HashMap;
@@ -31,16 +31,16 @@ public final class TaskWatch {
     private final Map<String, Integer> sightings = new HashMap<>();
 
     /** Creates a watch that names operators with {@code labels}, which maps a node name to its display name. */
-    TaskWatch(Cursor cursor, UnaryOperator<String> labels) {
+    public TaskWatch(Cursor cursor, UnaryOperator<String> labels) {
         this.cursor = cursor;
         this.labels = labels;
     }
 
-    void turnStarted(long nowMs) {
+    public void turnStarted(long nowMs) {
         turnStartMs.setRelease(nowMs);
     }
 
-    void turnEnded() {
+    public void turnEnded() {
         turnStartMs.setRelease(BETWEEN_TURNS);
     }
 

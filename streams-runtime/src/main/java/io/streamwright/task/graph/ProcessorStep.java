@@ -1,4 +1,4 @@
-package io.streamwright.task;
+package io.streamwright.task.graph;
 
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.FixedKeyProcessor;
