@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -199,6 +200,26 @@ public interface LogTopics {
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a partition does not exist
      */
     Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs);
+
+    /**
+     * Looks up an offset of each partition, with a separate result for each. The call may block for a round trip, but
+     * does not wait for an unavailable partition, whose result completes or fails later. The default is for logs whose
+     * partitions are always available.
+     *
+     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a partition does not exist
+     */
+    default Map<TopicPartition, CompletableFuture<Long>> requestOffsets(
+            Collection<TopicPartition> partitions, OffsetQuery query) {
+        Map<TopicPartition, Long> offsets = switch (query.kind()) {
+            case START -> startOffsets(partitions);
+            case STABLE -> stableOffsets(partitions);
+            case END -> endOffsets(partitions);
+            case TIMESTAMP -> offsetsAt(partitions, query.timestampMs());
+        };
+        Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
+        offsets.forEach((partition, offset) -> results.put(partition, CompletableFuture.completedFuture(offset)));
+        return results;
+    }
 
     /** Returns whether the log can delete topics, rather than only their records. */
     default boolean canDelete() {

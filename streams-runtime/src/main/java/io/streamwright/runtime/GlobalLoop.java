@@ -66,9 +66,9 @@ final class GlobalLoop implements AutoCloseable {
         this.name = settings.namePrefix() + "-global";
         this.loop = new RunLoop(name, services.supervisor());
         this.tracker = new RestoreTracker(services.restoreReports(), task.view());
-        this.retries = new FollowerRetries(() -> "global topics " + topics, settings.errors(), services.supervisor());
         this.follower = new ChangelogFollower(
                 log, services.settings().applicationId(), ChangelogFollower.Role.GLOBAL, tracker, services.clock());
+        this.retries = new FollowerRetries(() -> "global topics " + topics, follower::isPositioned, settings.errors(), services.supervisor());
         this.metrics = services.metrics().taskGroup(name, TaskEnvironment.GLOBAL);
         task.publishMetrics(metrics);
         services.localTasks().opened(task);

@@ -308,6 +308,7 @@ final class Worker {
         beginClosing();
         boolean fetched = read(busy ? Duration.ZERO : untilNextDeadline());
         busy = takeResponses() || fetched;
+        busy |= restorer.poll();
         long nowMs = nowMs();
         roundStartMs = nowMs;
         for (ScheduledTask scheduled : round) {
@@ -333,6 +334,9 @@ final class Worker {
         }
         handOver();
         reportReady();
+        if (ready && arriving.isEmpty()) {
+            restorer.closeIfIdle();
+        }
         meter.report(state());
         return busy;
     }
@@ -578,7 +582,7 @@ final class Worker {
 
     private Duration untilNextDeadline() {
         long nowMs = nowMs();
-        long deadlineMs = Math.min(nowMs + settings.pollMs(), commits.nextDueMs());
+        long deadlineMs = Math.min(nowMs + restorer.maxWaitMs(settings.pollMs()), commits.nextDueMs());
         for (ScheduledTask scheduled : round) {
             deadlineMs = Math.min(deadlineMs, scheduled.task().nextDeadlineMs(roundStartMs));
         }
@@ -599,6 +603,7 @@ final class Worker {
         List<Runnable> steps = new ArrayList<>();
         tasks().forEach(task -> steps.add(task::close));
         round.forEach(scheduled -> steps.add(scheduled.meter()::close));
+        steps.add(restorer::close);
         steps.add(reader::close);
         steps.add(() -> meter.report(WorkerMeter.State.DEAD));
         if (retiring) {

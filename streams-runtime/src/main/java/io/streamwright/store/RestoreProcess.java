@@ -1,17 +1,16 @@
 package io.streamwright.store;
 
-import io.streamwright.log.LogClient;
+import io.streamwright.loop.LastSteps;
 import io.streamwright.store.changelog.ChangelogFollower;
-import io.streamwright.store.changelog.RestoreProgress;
 import io.streamwright.store.changelog.RestoreTracker;
-import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 /**
  * Restores the stores of an active task to the end of their changelogs. It must start after the task has fenced the
- * previous owner, so that nothing can be committed past that end.
+ * previous owner, so that nothing can be committed past that end. It never waits for the log.
  *
  * <p>Confined to the task's thread.
  */
@@ -19,53 +18,31 @@ public final class RestoreProcess implements AutoCloseable {
     private final TaskStores stores;
     private final RestoreTracker tracker;
     private final ChangelogFollower follower;
-    private Future<?> prerequisite = CompletableFuture.completedFuture(null);
+    private final Future<?> prerequisite;
+    private final Consumer<RestoreProcess> onClose;
 
-    private RestoreProcess(LogClient log, TaskStores stores, RestoreProgress progress) {
+    RestoreProcess(
+            TaskStores stores,
+            RestoreTracker tracker,
+            ChangelogFollower follower,
+            Future<?> prerequisite,
+            Consumer<RestoreProcess> onClose) {
         this.stores = stores;
-        this.tracker = new RestoreTracker(progress, stores.view());
-        this.follower = new ChangelogFollower(
-                log,
-                stores.options().context().applicationId(),
-                ChangelogFollower.Role.RESTORE,
-                tracker,
-                stores.options().clock());
-    }
-
-    /**
-     * Opens a changelog reader for stores that have no open transaction. The first {@link #step} looks up the end
-     * offsets.
-     */
-    public static RestoreProcess start(LogClient log, TaskStores stores, RestoreProgress progress) {
-        RestoreProcess process = new RestoreProcess(log, stores, progress);
-        try {
-            TaskReplica.allOf(stores).forEach(process.follower::add);
-        } catch (RuntimeException e) {
-            process.close();
-            throw e;
-        }
-        return process;
-    }
-
-    RestoreProcess after(Future<?> other) {
-        prerequisite = other;
-        return this;
+        this.tracker = tracker;
+        this.follower = follower;
+        this.prerequisite = prerequisite;
+        this.onClose = onClose;
     }
 
     /** Returns whether {@link #step} has nothing to do until the log responds. */
     public boolean isWaiting() {
-        return follower.isCaughtUp() && !prerequisite.isDone();
+        return follower.isCaughtUp() ? !prerequisite.isDone() : follower.isWaiting();
     }
 
-    /** Applies at most one poll of changelog records, and returns whether the process is complete. */
+    /** Applies the records that {@link Restorer#poll} has fetched, and returns whether the process is complete. */
     public boolean step() {
-        return step(Duration.ZERO) && prerequisite.isDone();
-    }
-
-    /** Applies at most one poll of changelog records, and returns whether all stores are fully restored. */
-    public boolean step(Duration maxWait) {
-        follower.step(maxWait);
-        boolean complete = follower.isCaughtUp();
+        follower.step();
+        boolean complete = follower.isCaughtUp() && prerequisite.isDone();
         if (complete) {
             stores.view().caughtUp();
         }
@@ -76,15 +53,14 @@ public final class RestoreProcess implements AutoCloseable {
      * Describes the stores whose restoration is blocked by an open transaction or a lagging broker replica; empty if
      * there are none.
      */
-    public Optional<String> waitingFor() {
+    Optional<String> waitingFor() {
         return follower.waitingFor();
     }
 
-    /** Closes the changelog reader. Partly restored stores keep their entries and changelog positions. */
+    /** Stops reading the changelogs. Partly restored stores keep their entries and changelog positions. */
     @Override
     public void close() {
-        try (follower) {
-            tracker.end();
-        }
+        onClose.accept(this);
+        LastSteps.take(List.of(follower::removeAll, tracker::end));
     }
 }

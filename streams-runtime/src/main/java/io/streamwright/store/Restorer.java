@@ -1,17 +1,48 @@
 package io.streamwright.store;
 
 import io.streamwright.log.LogClient;
+import io.streamwright.log.ReaderOptions.Purpose;
+import io.streamwright.log.client.PartitionLookups;
+import io.streamwright.loop.LastSteps;
+import io.streamwright.store.changelog.ChangelogFollower;
+import io.streamwright.store.changelog.ChangelogReader;
 import io.streamwright.store.changelog.RestoreProgress;
+import io.streamwright.store.changelog.RestoreTracker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Future;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Restores the stores of one worker's active tasks. Confined to the worker. */
-public final class Restorer {
+/**
+ * Restores the stores of one worker's active tasks, which share consumers and lookups.
+ *
+ * <p>The tasks of a sub-topology share one consumer, which is opened only when a store has something to read. A failed
+ * poll does not say which topic caused it, so a consumer for several sub-topologies would fail tasks that do not read
+ * that topic.
+ *
+ * <p>Confined to the worker, which calls {@link #poll} in each round. The tasks apply the records in their own turns.
+ */
+public final class Restorer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Restorer.class);
+
     private final LogClient log;
     private final RestoreProgress progress;
+    private final PartitionLookups lookups;
+    private final Map<Integer, ChangelogReader> readersBySubTopology = new TreeMap<>();
+    private final Set<RestoreProcess> running = new HashSet<>();
+    /** Grows while polls return nothing, so that a flowing restore loses little time and a stalled one costs little. */
+    private long waitMs;
 
     public Restorer(LogClient log, RestoreProgress progress) {
         this.log = log;
         this.progress = progress;
+        this.lookups = new PartitionLookups(log);
     }
 
     /**
@@ -20,6 +51,58 @@ public final class Restorer {
      * @param prerequisite other work of the opening task; the process is not complete before this is done
      */
     public RestoreProcess start(TaskStores stores, Future<?> prerequisite) {
-        return RestoreProcess.start(log, stores, progress).after(prerequisite);
+        TaskStoresOptions options = stores.options();
+        var tracker = new RestoreTracker(progress, stores.view());
+        var follower = new ChangelogFollower(
+                log,
+                readersBySubTopology.computeIfAbsent(
+                        options.taskId().subtopology(), any -> new ChangelogReader(log, Purpose.RESTORE)),
+                lookups,
+                options.context().applicationId(),
+                ChangelogFollower.Role.RESTORE,
+                tracker,
+                options.clock());
+        TaskReplica.allOf(stores).forEach(follower::add);
+        var process = new RestoreProcess(stores, tracker, follower, prerequisite, running::remove);
+        running.add(process);
+        waitMs = 0;
+        return process;
+    }
+
+    /** Fetches changelog records without waiting, and returns whether a process has received records or an error. */
+    public boolean poll() {
+        if (running.isEmpty()) {
+            return false;
+        }
+        boolean received = false;
+        for (ChangelogReader reader : readersBySubTopology.values()) {
+            received |= reader.poll(Duration.ZERO);
+        }
+        waitMs = received ? 0 : Math.min(waitMs + 1, ChangelogFollower.LOOKUP_WAIT.toMillis());
+        return received;
+    }
+
+    /** Returns how long the worker may sleep before its next round, which is at most {@code otherwiseMs}. */
+    public long maxWaitMs(long otherwiseMs) {
+        return running.isEmpty() ? otherwiseMs : Math.min(waitMs, otherwiseMs);
+    }
+
+    /** Closes the consumers unless a task is restoring. A failure is only logged, since it affects no task. */
+    public void closeIfIdle() {
+        if (running.isEmpty() && !readersBySubTopology.isEmpty()) {
+            try {
+                close();
+            } catch (RuntimeException e) {
+                LOG.warn("closing an idle restore consumer failed", e);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        List<Runnable> steps = new ArrayList<>();
+        readersBySubTopology.values().forEach(reader -> steps.add(reader::close));
+        readersBySubTopology.clear();
+        LastSteps.take(steps);
     }
 }

@@ -1,6 +1,7 @@
 package io.streamwright.testing;
 
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionListing;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -60,6 +62,16 @@ final class FaultyTopics implements LogTopics {
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
         return faults.get(
                 Invocation.onPartitions(LogCall.STABLE_OFFSETS, partitions), () -> topics.endOffsets(partitions));
+    }
+
+    @Override
+    public Map<TopicPartition, CompletableFuture<Long>> requestOffsets(
+            Collection<TopicPartition> partitions, OffsetQuery query) {
+        if (query.kind() == OffsetQuery.Kind.TIMESTAMP) {
+            return topics.requestOffsets(partitions, query);
+        }
+        LogCall call = query.kind() == OffsetQuery.Kind.START ? LogCall.START_OFFSETS : LogCall.STABLE_OFFSETS;
+        return faults.get(Invocation.onPartitions(call, partitions), () -> topics.requestOffsets(partitions, query));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.streamwright.store;
 import io.streamwright.store.changelog.RestoreProgress;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,8 +42,8 @@ final class ChangelogFiles {
                             change -> partition.record(change.key(), change.value(), change.timestamp()),
                             partition::invisible));
         });
-        try (RestoreProcess process = RestoreProcess.start(log, stores, RestoreProgress.NONE)) {
-            while (!process.step(Duration.ZERO)) {}
+        try (SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
+            while (!process.step()) {}
         }
     }
 

@@ -1,6 +1,7 @@
 package io.streamwright.store;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -186,6 +188,11 @@ final class FakeLog implements LogClient {
         }
 
         @Override
+        public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
+            return Map.copyOf(committed);
+        }
+
+        @Override
         public void deleteRecordsBefore(Map<TopicPartition, Long> offsets) {
             throw new UnsupportedOperationException();
         }
@@ -193,10 +200,12 @@ final class FakeLog implements LogClient {
 
     private final class Reader implements LogReader {
         private final Map<TopicPartition, Long> positions = new LinkedHashMap<>();
+        private final Set<TopicPartition> paused = new HashSet<>();
 
         @Override
         public void assign(Collection<TopicPartition> assigned) {
             positions.keySet().retainAll(assigned);
+            paused.retainAll(assigned);
             assigned.forEach(partition -> positions.putIfAbsent(partition, -1L));
         }
 
@@ -218,15 +227,25 @@ final class FakeLog implements LogClient {
         }
 
         @Override
-        public void pause(Collection<TopicPartition> paused) {}
+        public void pause(Collection<TopicPartition> partitions) {
+            paused.addAll(partitions);
+        }
 
         @Override
-        public void resume(Collection<TopicPartition> resumed) {}
+        public void resume(Collection<TopicPartition> resumed) {
+            resumed.forEach(paused::remove);
+        }
 
         @Override
         public List<FetchedRecords> poll(Duration timeout) {
+            List<TopicPartition> read = List.copyOf(Sets.difference(positions.keySet(), paused));
+            for (TopicPartition name : read) {
+                if (positions.get(name) < partition(name).start) {
+                    throw new OffsetOutOfRangeException(Map.of(name, positions.get(name)));
+                }
+            }
             List<FetchedRecords> fetched = new ArrayList<>();
-            for (TopicPartition partition : List.copyOf(positions.keySet())) {
+            for (TopicPartition partition : read) {
                 fetch(partition).ifPresent(fetched::add);
             }
             return fetched;
@@ -235,9 +254,6 @@ final class FakeLog implements LogClient {
         private Optional<FetchedRecords> fetch(TopicPartition name) {
             Partition partition = partition(name);
             int from = Math.toIntExact(positions.get(name));
-            if (from < partition.start) {
-                throw new OffsetOutOfRangeException(Map.of(name, (long) from));
-            }
             int to = Math.toIntExact(Math.min(partition.stableOffset(), from + recordsPerPoll));
             if (from >= to) {
                 return Optional.empty();

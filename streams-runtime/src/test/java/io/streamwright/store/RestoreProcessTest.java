@@ -13,7 +13,6 @@ import io.streamwright.store.changelog.RestoreProgress;
 import io.streamwright.store.committed.StoreInvariantException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,9 +67,9 @@ final class RestoreProcessTest {
     }
 
     private void restore(TaskStores stores) {
-        try (RestoreProcess process = RestoreProcess.start(log, stores, progress)) {
+        try (SingleRestore process = new SingleRestore(log, stores, progress)) {
             int steps = 0;
-            while (!process.step(Duration.ZERO)) {
+            while (!process.step()) {
                 assertThat(++steps).isLessThan(MAX_STEPS);
             }
         }
@@ -158,8 +157,8 @@ final class RestoreProcessTest {
     void emptyChangelog_isCompleteAtOnce() {
         log.partition(CHANGELOG);
         try (TaskStores stores = setup.open();
-                RestoreProcess process = RestoreProcess.start(log, stores, progress)) {
-            assertThat(process.step(Duration.ZERO)).isTrue();
+                SingleRestore process = new SingleRestore(log, stores, progress)) {
+            assertThat(process.step()).isTrue();
         }
     }
 
@@ -167,15 +166,15 @@ final class RestoreProcessTest {
     void openTransactionOfAnotherProducer_isWaitedForAndNamed() {
         log.partition(CHANGELOG).record("a", "1").invisible().record("a", "2").stableAt(1);
         try (TaskStores stores = setup.open();
-                RestoreProcess process = RestoreProcess.start(log, stores, progress)) {
-            assertThat(process.step(Duration.ZERO)).isFalse();
-            assertThat(process.step(Duration.ZERO)).isFalse();
+                SingleRestore process = new SingleRestore(log, stores, progress)) {
+            assertThat(process.step()).isFalse();
+            assertThat(process.step()).isFalse();
             assertThat(process.waitingFor().orElseThrow())
                     .contains("offset 1 of " + CHANGELOG, "ends at 3", "open transaction");
 
             log.partition(CHANGELOG).stableAt(3);
 
-            assertThat(process.step(Duration.ZERO)).isTrue();
+            assertThat(process.step()).isTrue();
             assertThat(content(stores)).containsEntry("a", "2");
         }
     }
@@ -189,9 +188,9 @@ final class RestoreProcessTest {
         }
         // when closed at 30 %
         try (TaskStores stores = setup.open();
-                RestoreProcess process = RestoreProcess.start(log, stores, progress)) {
+                SingleRestore process = new SingleRestore(log, stores, progress)) {
             for (int step = 0; step < 3; step++) {
-                assertThat(process.step(Duration.ZERO)).isFalse();
+                assertThat(process.step()).isFalse();
             }
             assertThat(stores.position(STORE)).isEqualTo(30);
         }
@@ -216,8 +215,8 @@ final class RestoreProcessTest {
         shorter.partition(CHANGELOG).record("a", "1");
         // then
         try (TaskStores stores = setup.open();
-                RestoreProcess process = RestoreProcess.start(shorter, stores, progress)) {
-            assertThatThrownBy(() -> process.step(Duration.ZERO))
+                SingleRestore process = new SingleRestore(shorter, stores, progress)) {
+            assertThatThrownBy(() -> process.step())
                     .isInstanceOf(StoreInvariantException.class)
                     .hasMessageContainingAll(
                             "store store",
@@ -272,11 +271,11 @@ final class RestoreProcessTest {
                 .record("b", "2")
                 .record("c", "3");
         try (TaskStores stores = setup.open();
-                RestoreProcess process = RestoreProcess.start(log, stores, progress)) {
-            process.step(Duration.ZERO);
+                SingleRestore process = new SingleRestore(log, stores, progress)) {
+            process.step();
             // when
             log.partition(CHANGELOG).startAt(2);
-            while (!process.step(Duration.ZERO)) {}
+            while (!process.step()) {}
             // then
             assertThat(content(stores)).containsOnlyKeys("c");
         }

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -194,8 +193,8 @@ final class SessionModelTest {
 
         private void reopen() {
             stores = setup.open();
-            try (RestoreProcess process = RestoreProcess.start(log, stores, RestoreProgress.NONE)) {
-                while (!process.step(Duration.ZERO)) {}
+            try (SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
+                while (!process.step()) {}
             }
             store = TaskSetup.store(stores, STORE);
         }

@@ -182,8 +182,8 @@ final class SessionStoreTest {
         }
         // when
         try (TaskStores stores = open(builder);
-                RestoreProcess process = RestoreProcess.start(log, stores, RestoreProgress.NONE)) {
-            while (!process.step(Duration.ZERO)) {}
+                SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
+            while (!process.step()) {}
             // then
             SessionStore<String, String> store = TaskSetup.store(stores, STORE);
             assertThat(((StreamTimeKeeper) store).streamTimeMs()).isEqualTo(5 * MINUTE_MS);

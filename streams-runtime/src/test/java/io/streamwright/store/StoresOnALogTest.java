@@ -51,9 +51,9 @@ final class StoresOnALogTest {
         TaskStores stores = new TaskSetup(directory)
                 .logged(TaskSetup.strings(location, STORE))
                 .open();
-        try (RestoreProcess process = RestoreProcess.start(log, stores, RestoreProgress.NONE)) {
+        try (SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
             int steps = 0;
-            while (!process.step(Duration.ofMillis(10))) {
+            while (!process.step()) {
                 assertThat(++steps).isLessThan(1_000);
             }
         }

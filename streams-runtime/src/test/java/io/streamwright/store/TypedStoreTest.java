@@ -17,7 +17,6 @@ import io.streamwright.store.changelog.RestoreProgress;
 import io.streamwright.store.committed.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -237,8 +236,8 @@ final class TypedStoreTest {
         FakeLog log = new FakeLog();
         log.partition(TaskSetup.changelogOf(STORE)).record("a", "xyz");
         try (TaskStores stores = setup.open();
-                RestoreProcess process = RestoreProcess.start(log, stores, RestoreProgress.NONE)) {
-            process.step(Duration.ZERO);
+                SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
+            process.step();
             KeyValueStore<String, Long> store = TaskSetup.store(stores, STORE);
             assertThatThrownBy(() -> store.get("a"))
                     .isInstanceOf(StreamsException.class)

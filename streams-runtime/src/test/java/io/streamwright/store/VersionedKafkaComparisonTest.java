@@ -256,8 +256,8 @@ final class VersionedKafkaComparisonTest {
                         record.timestamp));
         log.partition(CHANGELOG);
         try (TaskStores stores = setup(directory.resolve("restored")).open();
-                RestoreProcess process = RestoreProcess.start(log, stores, RestoreProgress.NONE)) {
-            while (!process.step(Duration.ZERO)) {}
+                SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
+            while (!process.step()) {}
             VersionedKeyValueStore<String, String> ours = TaskSetup.store(stores, STORE);
             assertThat(everything((key, time) -> ours.get(key, time)))
                     .isEqualTo(theirs.call(store -> everything((key, time) -> store.get(key, time))));

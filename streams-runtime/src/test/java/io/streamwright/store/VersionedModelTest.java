@@ -13,7 +13,6 @@ import io.streamwright.store.versioned.VersionedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -211,8 +210,8 @@ final class VersionedModelTest {
         }
 
         private void restore() {
-            try (RestoreProcess process = RestoreProcess.start(log, stores, RestoreProgress.NONE)) {
-                while (!process.step(Duration.ZERO)) {}
+            try (SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
+                while (!process.step()) {}
             }
         }
 

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -195,8 +194,8 @@ final class WindowModelTest {
 
         private void reopen() {
             stores = setup.open();
-            try (RestoreProcess process = RestoreProcess.start(log, stores, RestoreProgress.NONE)) {
-                while (!process.step(Duration.ZERO)) {}
+            try (SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
+                while (!process.step()) {}
             }
             store = TaskSetup.store(stores, STORE);
         }

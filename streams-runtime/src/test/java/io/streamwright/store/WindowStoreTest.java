@@ -238,8 +238,8 @@ final class WindowStoreTest {
     }
 
     private static void restore(FakeLog log, TaskStores stores) {
-        try (RestoreProcess process = RestoreProcess.start(log, stores, RestoreProgress.NONE)) {
-            while (!process.step(Duration.ZERO)) {}
+        try (SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
+            while (!process.step()) {}
         }
     }
 

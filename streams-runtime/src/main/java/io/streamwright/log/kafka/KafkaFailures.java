@@ -5,6 +5,7 @@ import io.streamwright.loop.Causes;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InterruptException;
@@ -100,7 +101,7 @@ final class KafkaFailures {
     }
 
     /** Waits for a result, unwrapping any failure. */
-    static <T> T await(KafkaFuture<T> result) {
+    static <T> T await(Future<T> result) {
         try {
             return result.get();
         } catch (ExecutionException | InterruptedException failure) {

@@ -83,6 +83,7 @@ final class KafkaLogClient implements LogClient {
                 AclFailures.of(settings.admin()),
                 settings.replicationFactor(),
                 ends,
+                new ConcurrentHashMap<>(),
                 clock);
         this.limits = new TopicLimits(topics);
         this.memberships = new GroupMemberships(settings, clients, admin, clock);

@@ -65,7 +65,14 @@ final class KafkaReader implements LogReader {
      */
     private final Map<TopicPartition, Long> positions = new HashMap<>();
 
+    /**
+     * The partitions with a position that the consumer has yet to be given. It gets them together before it is next
+     * used, because each change of its assignment costs time and a log line in proportion to all partitions.
+     */
+    private final Set<TopicPartition> added = new HashSet<>();
+
     private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
+    private boolean assignmentChanged;
     // Volatile: set by the owner, read when client instance ids are fetched.
     private volatile boolean running;
     // Volatile: set by the thread that closes the log, read by the owner.
@@ -123,9 +130,9 @@ final class KafkaReader implements LogReader {
         assigned.addAll(partitions);
         paused.retainAll(assigned);
         deletedTopics.forget(Sets.difference(positions.keySet(), assigned));
-        positions.keySet().retainAll(assigned);
+        assignmentChanged |= positions.keySet().retainAll(assigned);
+        added.retainAll(assigned);
         stableEnds.keySet().retainAll(assigned);
-        consumer.assign(positions.keySet());
         running = !positions.isEmpty();
     }
 
@@ -146,13 +153,15 @@ final class KafkaReader implements LogReader {
     public void seek(TopicPartition partition, long offset) {
         checkOpen();
         requireAssigned(partition);
-        if (positions.put(partition, offset) == null) {
-            consumer.assign(positions.keySet());
-            if (paused.contains(partition)) {
-                consumer.pause(Set.of(partition));
-            }
+        if (offset < 0) {
+            throw new IllegalArgumentException("negative offset " + offset + " for partition " + partition);
         }
-        consumer.seek(partition, offset);
+        if (positions.put(partition, offset) == null) {
+            added.add(partition);
+            assignmentChanged = true;
+        } else if (!added.contains(partition)) {
+            consumer.seek(partition, offset);
+        }
         running = true;
     }
 
@@ -177,12 +186,12 @@ final class KafkaReader implements LogReader {
         checkOpen();
         partitions.forEach(this::requireAssigned);
         paused.addAll(partitions);
-        consumer.pause(withPosition(partitions));
+        consumer.pause(knownToConsumer(partitions));
     }
 
-    private Set<TopicPartition> withPosition(Collection<TopicPartition> partitions) {
+    private Set<TopicPartition> knownToConsumer(Collection<TopicPartition> partitions) {
         Set<TopicPartition> known = new HashSet<>(partitions);
-        known.retainAll(positions.keySet());
+        known.removeIf(partition -> !positions.containsKey(partition) || added.contains(partition));
         return known;
     }
 
@@ -191,7 +200,7 @@ final class KafkaReader implements LogReader {
         checkOpen();
         partitions.forEach(this::requireAssigned);
         partitions.forEach(paused::remove);
-        consumer.resume(withPosition(partitions));
+        consumer.resume(knownToConsumer(partitions));
     }
 
     @Override
@@ -201,6 +210,7 @@ final class KafkaReader implements LogReader {
             throw new InterruptException("interrupted before reading");
         }
         requirePositions();
+        updateAssignment();
         if (positions.isEmpty()) {
             awaitWakeup(timeout);
             return List.of();
@@ -249,6 +259,17 @@ final class KafkaReader implements LogReader {
         }
     }
 
+    private void updateAssignment() {
+        if (assignmentChanged) {
+            consumer.assign(positions.keySet());
+            added.forEach(partition -> consumer.seek(partition, position(partition)));
+            consumer.pause(Sets.intersection(added, paused));
+            consumer.resume(Sets.difference(added, paused)); // it may have been paused before it was unassigned
+            added.clear();
+            assignmentChanged = false;
+        }
+    }
+
     private void awaitWakeup(Duration timeout) {
         try {
             if (wakeups.tryAcquire(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
@@ -287,7 +308,7 @@ final class KafkaReader implements LogReader {
     public OptionalLong lag(TopicPartition partition) {
         checkOpen();
         Long position = positions.get(partition);
-        if (position == null) {
+        if (position == null || added.contains(partition)) {
             return OptionalLong.empty();
         }
         if (!stableEnds.containsKey(partition)) {

@@ -4,6 +4,7 @@ import static io.streamwright.log.kafka.KafkaFailures.await;
 
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionListing;
 import io.streamwright.log.kafka.access.AclFailures;
@@ -23,6 +24,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -43,6 +47,7 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -62,6 +67,7 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
  * @param acls explains the admin client's authorization failures
  * @param replicationFactor for new topics; empty for the broker's default
  * @param ends waits for this client's transactions to become visible
+ * @param seenPartitionCounts the partition counts that topics had when they were last described; a concurrent map
  */
 record KafkaTopics(
         Admin admin,
@@ -70,11 +76,15 @@ record KafkaTopics(
         AclFailures acls,
         Optional<Short> replicationFactor,
         TransactionEnds ends,
+        Map<String, Integer> seenPartitionCounts,
         Clock clock)
         implements LogTopics {
     private static final Duration CREATION_LIMIT = Duration.ofSeconds(30);
     private static final Duration CONFIG_PROPAGATION_LIMIT = Duration.ofSeconds(3);
     private static final long CREATION_POLL_MS = 5;
+
+    /** How long a lookup of offsets waits for all partitions before it suspects that one is unavailable or deleted. */
+    private static final long OFFSETS_WAIT_MS = 200;
 
     @Override
     public boolean areMadeByOthers() {
@@ -130,8 +140,11 @@ record KafkaTopics(
 
     private TopicDescription description(DescribeTopicsResult response, String topic) {
         try {
-            return await(response.topicNameValues(), topic);
+            TopicDescription description = await(response.topicNameValues(), topic);
+            seenPartitionCounts.put(topic, description.partitions().size());
+            return description;
         } catch (UnknownTopicOrPartitionException none) {
+            seenPartitionCounts.remove(topic);
             throw new UnknownTopicOrPartitionException("topic " + topic + " does not exist", none);
         } catch (TopicAuthorizationException refused) {
             throw acls.explainTopic(refused, AclOperation.DESCRIBE, Set.of(topic));
@@ -199,6 +212,7 @@ record KafkaTopics(
         } catch (TopicAuthorizationException refused) {
             throw acls.explainTopic(refused, AclOperation.DELETE, Set.of(topic));
         }
+        seenPartitionCounts.remove(topic);
         awaitMetadata(() -> !names().contains(topic), "topic " + topic + " was deleted, but brokers still know it");
     }
 
@@ -238,20 +252,17 @@ record KafkaTopics(
 
     @Override
     public Map<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions) {
-        return offsets(partitions, OffsetSpec.earliest());
+        return offsets(partitions, OffsetQuery.START);
     }
 
     @Override
     public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
-        if (!partitions.isEmpty()) {
-            ends.awaitDeferred();
-        }
-        return offsets(partitions, OffsetSpec.latest());
+        return offsets(partitions, OffsetQuery.STABLE);
     }
 
     @Override
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
-        return offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+        return offsets(partitions, OffsetQuery.END);
     }
 
     @Override
@@ -282,33 +293,71 @@ record KafkaTopics(
 
     @Override
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
-        Map<TopicPartition, Long> offsets = new HashMap<>(stableOffsets(partitions));
-        offsets(partitions, OffsetSpec.forTimestamp(timestampMs)).forEach((partition, offset) -> {
-            if (offset >= 0) { // negative if no record is at or after the timestamp
-                offsets.put(partition, offset);
-            }
-        });
+        return offsets(partitions, OffsetQuery.at(timestampMs));
+    }
+
+    private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetQuery query) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        requestOffsets(partitions, query).forEach((partition, result) -> offsets.put(partition, await(result)));
         return offsets;
     }
 
-    private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec which) {
-        return offsets(partitions, which, IsolationLevel.READ_COMMITTED);
-    }
-
-    private Map<TopicPartition, Long> offsets(
-            Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation) {
+    @Override
+    public Map<TopicPartition, CompletableFuture<Long>> requestOffsets(
+            Collection<TopicPartition> partitions, OffsetQuery query) {
         if (partitions.isEmpty()) {
             return Map.of();
         }
-        requireExisting(partitions);
-        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-        partitions.forEach(partition -> asked.put(partition, which));
-        ListOffsetsResult result = admin.listOffsets(asked, new ListOffsetsOptions(isolation));
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        asked.keySet()
-                .forEach(partition -> offsets.put(
-                        partition, await(result.partitionResult(partition)).offset()));
-        return offsets;
+        return switch (query.kind()) {
+            case START -> listOffsets(partitions, OffsetSpec.earliest(), IsolationLevel.READ_COMMITTED);
+            case END -> listOffsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+            case STABLE -> {
+                ends.awaitDeferred();
+                yield listOffsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
+            }
+            case TIMESTAMP -> {
+                var offsets = new HashMap<>(requestOffsets(partitions, OffsetQuery.STABLE));
+                // The search returns a negative offset if no record is at or after the timestamp.
+                listOffsets(partitions, OffsetSpec.forTimestamp(query.timestampMs()), IsolationLevel.READ_COMMITTED)
+                        .forEach((partition, search) -> offsets.merge(
+                                partition,
+                                search,
+                                (stable, found) -> stable.thenCombine(found, (end, at) -> at >= 0 ? at : end)));
+                yield offsets;
+            }
+        };
+    }
+
+    /** Describes the topics only if a partition was not seen before, or if the request does not succeed promptly. */
+    private Map<TopicPartition, CompletableFuture<Long>> listOffsets(
+            Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation) {
+        boolean seen = partitions.stream()
+                .allMatch(partition -> partition.partition() < seenPartitionCounts.getOrDefault(partition.topic(), 0));
+        if (!seen) {
+            requireExisting(partitions);
+        }
+        ListOffsetsResult result =
+                admin.listOffsets(Maps.toMap(partitions, partition -> which), new ListOffsetsOptions(isolation));
+        if (!succeedsPromptly(result.all()) && seen) {
+            requireExisting(partitions);
+        }
+        return Maps.toMap(
+                partitions,
+                partition -> result.partitionResult(partition)
+                        .toCompletionStage()
+                        .thenApply(ListOffsetsResult.ListOffsetsResultInfo::offset)
+                        .toCompletableFuture());
+    }
+
+    private static boolean succeedsPromptly(KafkaFuture<?> request) {
+        try {
+            request.get(OFFSETS_WAIT_MS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException | java.util.concurrent.TimeoutException reportedByPartition) {
+            return false;
+        } catch (InterruptedException interrupt) {
+            throw KafkaFailures.of(interrupt);
+        }
     }
 
     /**

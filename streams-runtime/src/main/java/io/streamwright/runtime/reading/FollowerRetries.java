@@ -28,6 +28,7 @@ public final class FollowerRetries {
     private static final long STOPPED = Long.MAX_VALUE;
 
     private final Supplier<String> subject;
+    private final BooleanSupplier positioned;
     private final ErrorRules errors;
     private final Supervisor supervisor;
     private final RetryPolicy pollRetries;
@@ -39,9 +40,11 @@ public final class FollowerRetries {
      * Creates the retry state for a thread that updates standby or global stores. The first attempt is not delayed.
      *
      * @param subject describes the topics being read, for log and error messages
+     * @param positioned whether the lookups that precede reading have succeeded
      */
-    public FollowerRetries(Supplier<String> subject, ErrorRules errors, Supervisor supervisor) {
+    public FollowerRetries(Supplier<String> subject, BooleanSupplier positioned, ErrorRules errors, Supervisor supervisor) {
         this.subject = subject;
+        this.positioned = positioned;
         this.errors = errors;
         this.supervisor = supervisor;
         this.pollRetries = RetryPolicy.forPolls(errors);
@@ -61,11 +64,13 @@ public final class FollowerRetries {
         }
         try {
             boolean worked = step.getAsBoolean();
-            // The poll that follows a failure returns before the log has responded, so it proves nothing.
-            if (!justFailed) {
-                pollRetries.succeeded();
+            // Waiting for a lookup proves nothing, nor does the first poll, which returns before the log has responded.
+            if (positioned.getAsBoolean()) {
+                if (!justFailed) {
+                    pollRetries.succeeded();
+                }
+                justFailed = false;
             }
-            justFailed = false;
             return worked;
         } catch (Throwable e) {
             failed(e, nowMs);

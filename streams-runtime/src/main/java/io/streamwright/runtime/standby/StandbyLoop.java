@@ -53,10 +53,10 @@ final class StandbyLoop {
         this.settings = support.settings();
         this.loop = new RunLoop(name, support.supervisor());
         this.progress = new StandbyProgress(support);
-        this.retries = new FollowerRetries(
-                () -> "changelogs of standby tasks " + assigned, settings.errors(), support.supervisor());
         this.follower = new ChangelogFollower(
                 log, settings.applicationId(), ChangelogFollower.Role.STANDBY, progress, settings.clock());
+        this.retries = new FollowerRetries(
+                () -> "changelogs of standby tasks " + assigned, follower::isPositioned, settings.errors(), support.supervisor());
     }
 
     /** Replaces the assigned tasks. Thread-safe. */
@@ -139,8 +139,8 @@ final class StandbyLoop {
     private void close(TaskId id, SuspendReason reason) {
         StandbyTask task = tasks.remove(id);
         if (task != null) {
-            task.replicas().forEach(follower::remove);
             LastSteps.take(List.of(
+                    () -> task.replicas().forEach(follower::remove),
                     () -> progress.suspended(task, reason),
                     task::close,
                     () -> support.localState().ended(id)));

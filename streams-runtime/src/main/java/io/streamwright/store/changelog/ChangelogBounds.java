@@ -1,69 +1,79 @@
 package io.streamwright.store.changelog;
 
-import io.streamwright.log.LogTopics;
-import java.util.HashMap;
+import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.PartitionLookups;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A snapshot of the topic ids and offset ranges of some changelogs, against which local stores are validated and
+ * A snapshot of the topic id and offset ranges of a store's changelog, against which the store is validated and
  * restored.
  *
  * @param timeMs the wall-clock time just before the lookup
+ * @param tombstoneRetentionMs the topic's {@code delete.retention.ms}; empty if it is not compacted
  * @param tombstoneHorizons for each partition, the offset below which compaction may have removed tombstones; empty if
  *     the log does not report them
- * @param committed the application's committed offsets in the changelogs that are source topics; 0 where it has none
+ * @param committed the application's committed offsets if the changelog is a source topic; 0 where it has none
  */
 record ChangelogBounds(
         long timeMs,
-        Map<String, Uuid> topicIds,
+        Uuid topicId,
+        OptionalLong tombstoneRetentionMs,
         Map<TopicPartition, Long> startOffsets,
         Map<TopicPartition, Long> highWatermarks,
         Map<TopicPartition, Long> tombstoneHorizons,
         Map<TopicPartition, Long> committed) {
 
     /**
-     * Requests the topic ids and offsets of the stores' changelogs, which may block. Any thread may call it, since it
-     * reads only immutable properties of the stores.
+     * Starts to look up the bounds of a store's changelog. Called by the store's thread.
      *
-     * @param replicas the stores whose changelogs to look up
      * @param timeMs the current wall-clock time
      */
-    static ChangelogBounds lookUp(LogTopics topics, String groupId, List<Replica> replicas, long timeMs) {
-        List<TopicPartition> partitions = replicas.stream()
-                .flatMap(replica -> replica.partitions().stream())
-                .toList();
-        Map<TopicPartition, Long> committed = committedOffsets(topics, groupId, replicas);
-        return new ChangelogBounds(
-                timeMs,
-                topics.topicIds(partitions.stream()
-                        .map(TopicPartition::topic)
-                        .distinct()
-                        .toList()),
-                topics.startOffsets(partitions),
-                topics.endOffsets(partitions),
-                topics.tombstoneHorizons(partitions),
-                committed);
+    static CompletableFuture<ChangelogBounds> lookUp(
+            PartitionLookups lookups,
+            String groupId,
+            Replica replica,
+            Map<TopicPartition, Long> tombstoneHorizons,
+            long timeMs) {
+        List<TopicPartition> partitions = replica.partitions();
+        var committed = committedOffsets(lookups, groupId, replica);
+        var topicId = lookups.topicId(partitions.get(0));
+        var retentionMs = lookups.tombstoneRetentionMs(partitions.get(0));
+        var starts = lookups.offsets(partitions, OffsetQuery.START);
+        var ends = lookups.offsets(partitions, OffsetQuery.END);
+        return CompletableFuture.allOf(topicId, committed, starts, ends, retentionMs)
+                .thenApply(done -> new ChangelogBounds(
+                        timeMs,
+                        topicId.join(),
+                        retentionMs.join(),
+                        starts.join(),
+                        ends.join(),
+                        tombstoneHorizons,
+                        committed.join()));
     }
 
-    static Map<TopicPartition, Long> committedOffsets(LogTopics topics, String groupId, List<Replica> replicas) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        replicas.stream()
-                .filter(Replica::endsAtCommittedOffset)
-                .forEach(replica -> replica.partitions().forEach(source -> offsets.put(source, 0L)));
-        if (!offsets.isEmpty()) {
-            topics.committedOffsets(groupId, Set.copyOf(offsets.keySet()))
-                    .forEach((source, offset) -> offsets.put(source, offset.offset()));
+    /**
+     * Looks up the committed offset of a source topic that serves as a changelog. Stable offsets are unavailable for as
+     * long as the active task commits, so they are requested only if the store seems to be ahead, which a commit whose
+     * markers are still being written would explain.
+     */
+    private static CompletableFuture<Map<TopicPartition, Long>> committedOffsets(
+            PartitionLookups lookups, String groupId, Replica replica) {
+        if (!replica.endsAtCommittedOffset()) {
+            return CompletableFuture.completedFuture(Map.of());
         }
-        return offsets;
-    }
-
-    Uuid topicId(String topic) {
-        return topicIds.getOrDefault(topic, Uuid.ZERO_UUID);
+        List<TopicPartition> sources = replica.partitions();
+        TopicPartition source = sources.get(0); // a task's store has one
+        long position = replica.position(source);
+        return lookups.lastCommitted(groupId, sources)
+                .thenCompose(last -> position <= offset(last, source)
+                        ? CompletableFuture.completedFuture(last)
+                        : lookups.stableCommitted(groupId, sources));
     }
 
     long startOffset(TopicPartition partition) {

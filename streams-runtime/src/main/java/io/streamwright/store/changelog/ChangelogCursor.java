@@ -16,13 +16,17 @@ import org.jspecify.annotations.Nullable;
 public final class ChangelogCursor {
     private final Replica replica;
     private final TopicPartition partition;
+    private final boolean stopsAtEnd;
     private long endOffset;
     /** Fetched records that are not in the store yet. */
     private @Nullable FetchedRecords pending;
 
-    ChangelogCursor(Replica replica, TopicPartition partition) {
+    private @Nullable RuntimeException failure;
+
+    ChangelogCursor(Replica replica, TopicPartition partition, boolean stopsAtEnd) {
         this.replica = replica;
         this.partition = partition;
+        this.stopsAtEnd = stopsAtEnd;
     }
 
     /** Returns the store's name. */
@@ -48,13 +52,19 @@ public final class ChangelogCursor {
         return position() >= endOffset;
     }
 
-    Replica replica() {
-        return replica;
+    /** Returns whether reading must not go past the end offset. Otherwise fetched records raise that offset. */
+    boolean stopsAtEnd() {
+        return stopsAtEnd;
+    }
+
+    boolean wantsRecords() {
+        return !hasFetched() && !(stopsAtEnd && isAtEnd());
     }
 
     void restart(long end) {
         endOffset = end;
         pending = null;
+        failure = null;
     }
 
     void raiseEnd(long end) {
@@ -70,8 +80,19 @@ public final class ChangelogCursor {
         }
     }
 
-    boolean hasPending() {
-        return pending != null;
+    /** Keeps the error of a fetch for the store's owner. */
+    void fail(RuntimeException error) {
+        failure = error;
+    }
+
+    @Nullable
+    RuntimeException failure() {
+        return failure;
+    }
+
+    /** Returns whether records or an error wait for the store's owner. */
+    boolean hasFetched() {
+        return pending != null || failure != null;
     }
 
     /** Offers the queued records to the store, and returns how many it took. */

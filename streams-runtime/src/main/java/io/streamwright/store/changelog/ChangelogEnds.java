@@ -28,7 +28,7 @@ public final class ChangelogEnds {
             Collection<TopicPartition> sources) {
         Map<TopicPartition, Long> ends = new HashMap<>(topics.stableOffsets(changelogs));
         if (!sources.isEmpty()) {
-            Map<TopicPartition, OffsetAndMetadata> committed = topics.committedOffsets(applicationId, sources);
+            Map<TopicPartition, OffsetAndMetadata> committed = topics.lastCommittedOffsets(applicationId);
             for (TopicPartition source : sources) {
                 OffsetAndMetadata consumed = committed.get(source);
                 ends.merge(source, consumed == null ? 0L : consumed.offset(), Math::min);

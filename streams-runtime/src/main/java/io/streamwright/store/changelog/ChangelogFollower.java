@@ -1,23 +1,19 @@
 package io.streamwright.store.changelog;
 
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.ReaderOptions.Purpose;
+import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,252 +24,315 @@ import org.slf4j.LoggerFactory;
  * Neither the last stable offset nor a lag of zero is enough: committed records after the start of an open transaction
  * cannot be read yet, and a broker that serves follower fetches may not have them yet.
  *
- * <p>A store's position is written atomically with its records, so any failure has the same recovery: the next call of
- * {@code step} validates the stores against their changelogs ({@link ReplicaVerifier}) and seeks to their positions.
- * The caller decides when to make that call.
+ * <p>Each store is <em>positioned</em> on its own, without blocking: its changelog's bounds are looked up, the store is
+ * validated against them ({@link ReplicaVerifier}), and reading starts at its position. That position is written
+ * atomically with the store's records, so any failure has the same recovery: the next steps position the stores again.
+ * The caller decides when to take them.
  *
  * <p>Confined to the thread that owns the stores, but any thread may call {@link #wakeup}.
  */
 public final class ChangelogFollower implements AutoCloseable {
+    /** How long a thread may sleep before it checks again for the result of a lookup. */
+    public static final Duration LOOKUP_WAIT = Duration.ofMillis(10);
+
     private static final Logger LOG = LoggerFactory.getLogger(ChangelogFollower.class);
 
     private static final long BOUNDS_INTERVAL_MS = 10_000;
     private static final long COMMITTED_OFFSETS_INTERVAL_MS = 500;
+    private static final long BLOCKED_CHECK_INTERVAL_MS = 500;
 
     private final LogClient log;
+    private final ChangelogReader reader;
+    private final PartitionLookups lookups;
     private final String groupId;
     private final Role role;
     private final Listener listener;
     private final Clock clock;
-    private final LogReader reader;
-    private final Map<Replica, ReplicaVerifier> verifiers = new LinkedHashMap<>();
-    private final Map<TopicPartition, ChangelogCursor> cursors = new LinkedHashMap<>();
-    private final PeriodicLookup<ChangelogBounds> newBounds;
-    private final PeriodicLookup<Map<TopicPartition, Long>> newCommittedOffsets;
+    private final Map<Replica, Followed> stores = new LinkedHashMap<>();
     private final BlockedChangelogs blocked = new BlockedChangelogs();
-    /**
-     * Whether the stores have been validated against their changelogs, and the consumer is at the next offset that each
-     * needs.
-     */
-    private boolean positioned;
+    private long steppedAtMs;
 
     /**
-     * Opens a changelog consumer, which reads nothing until stores are added.
+     * Opens a follower with a consumer of its own, which reads nothing until stores are added.
      *
      * @param groupId the application's consumer group; a store whose changelog is a source topic is restored only up to
      *     this group's committed offset
      */
     public ChangelogFollower(LogClient log, String groupId, Role role, Listener listener, Clock clock) {
+        this(
+                log,
+                new ChangelogReader(log, role == Role.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE),
+                new PartitionLookups(log),
+                groupId,
+                role,
+                listener,
+                clock);
+        reader.open(); // now, so that no wakeup is lost
+    }
+
+    /**
+     * Creates a follower that shares its reader and lookups with others. The reader's owner polls and closes it, so
+     * use {@link #step()} and {@link #removeAll} instead of {@link #step(Duration)} and {@link #close}.
+     */
+    public ChangelogFollower(
+            LogClient log,
+            ChangelogReader reader,
+            PartitionLookups lookups,
+            String groupId,
+            Role role,
+            Listener listener,
+            Clock clock) {
         this.log = log;
+        this.reader = reader;
+        this.lookups = lookups;
         this.groupId = groupId;
         this.role = role;
         this.listener = listener;
         this.clock = clock;
-        this.newBounds = new PeriodicLookup<>(log.blockingCalls(), BOUNDS_INTERVAL_MS);
-        this.newCommittedOffsets = new PeriodicLookup<>(log.blockingCalls(), COMMITTED_OFFSETS_INTERVAL_MS);
-        this.reader =
-                log.openReader(ReaderOptions.DEFAULT.with(role == Role.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE));
     }
 
-    /** Adds a store, whose changelog is read from the next call of {@link #step} on. */
+    /** Adds a store, which is positioned from the next step on. */
     public void add(Replica replica) {
-        for (TopicPartition partition : replica.partitions()) {
-            ChangelogCursor other = cursors.putIfAbsent(partition, new ChangelogCursor(replica, partition));
-            if (other != null) {
-                throw new IllegalStateException(
-                        "stores " + other.store() + " and " + replica.name() + " have the same changelog " + partition);
-            }
-        }
-        verifiers.put(replica, new ReplicaVerifier(replica, log.topics(), clock));
-        positioned = false;
+        stores.put(replica, new Followed(replica));
     }
 
     /** Stops reading a store's changelog. */
     public void remove(Replica replica) {
-        verifiers.remove(replica);
-        replica.partitions().forEach(cursors::remove);
-        positioned = false;
+        Followed store = stores.remove(replica);
+        if (store != null) {
+            store.unposition();
+        }
+    }
+
+    /** Stops reading all changelogs. */
+    public void removeAll() {
+        List.copyOf(stores.keySet()).forEach(this::remove);
     }
 
     /**
-     * Applies at most one poll's records, and returns whether there was any work.
+     * Polls the reader, applies at most that poll's records, and returns whether there was any work.
      *
      * @throws io.streamwright.store.committed.StoreInvariantException if a store can neither continue nor be rebuilt
      * @throws org.apache.kafka.common.KafkaException if the log, a store or the listener failed
      */
     public boolean step(Duration maxWait) {
+        return step(Optional.of(maxWait));
+    }
+
+    /** Like {@link #step(Duration)}, but applies only the records that the reader has already polled. */
+    public boolean step() {
+        return step(Optional.empty());
+    }
+
+    private boolean step(Optional<Duration> pollWait) {
         try {
-            boolean worked = !positioned;
-            if (!positioned) {
-                position();
+            boolean worked = false;
+            for (Followed store : stores.values()) {
+                worked |= store.position();
             }
-            if (cursors.values().stream().noneMatch(ChangelogCursor::hasPending) && !isFinished()) {
-                fetch(worked ? Duration.ZERO : maxWait);
+            if (pollWait.isPresent() && stores.values().stream().noneMatch(Followed::hasFetched)) {
+                reader.poll(worked ? Duration.ZERO : limited(pollWait.get()));
             }
-            worked |= applyPending();
-            if (role != Role.RESTORE && !verifiers.isEmpty()) {
-                raiseEnds();
+            steppedAtMs = clock.monotonicMs();
+            for (Followed store : stores.values()) {
+                worked |= store.advance(steppedAtMs);
             }
-            for (ReplicaVerifier verifier : verifiers.values()) {
-                positioned = positioned && verifier.checkpointAtGoal();
-            }
-            blocked.update(worked || isCaughtUp() ? List.of() : blockedCursors(), monotonicMs());
-            return worked || !positioned;
+            blocked.update(worked || isCaughtUp() ? List.of() : blockedCursors(), steppedAtMs);
+            return worked;
         } catch (Throwable e) {
-            positioned = false;
+            stores.values().forEach(Followed::unposition);
             throw e;
         }
     }
 
-    private void position() {
-        reader.assign(Set.of());
-        if (!verifiers.isEmpty()) {
-            ChangelogBounds bounds;
-            do {
-                bounds = verifyStores();
-                reader.assign(cursors.keySet());
-                // From here on the log keeps the tombstones, but it may have removed some since the lookup.
-            } while (!log.topics().tombstoneHorizons(cursors.keySet()).equals(bounds.tombstoneHorizons()));
-            for (ChangelogCursor cursor : cursors.values()) {
-                reader.seek(cursor.partition(), cursor.position());
-                pauseAtLimit(cursor);
-                listener.positioned(cursor);
-            }
-        }
-        newBounds.restart(monotonicMs());
-        newCommittedOffsets.restart(monotonicMs());
-        positioned = true;
-    }
-
-    private ChangelogBounds verifyStores() {
-        ChangelogBounds bounds = ChangelogBounds.lookUp(log.topics(), groupId, replicas(), clock.nowMs());
-        verifiers.values().forEach(verifier -> verifier.verify(bounds));
-        cursors.forEach((partition, cursor) -> cursor.restart(bounds.endOffset(partition)));
-        return bounds;
-    }
-
-    private boolean isFinished() {
-        return role == Role.RESTORE && cursors.values().stream().allMatch(ChangelogCursor::isAtEnd);
-    }
-
-    private void fetch(Duration maxWait) {
-        try {
-            for (FetchedRecords fetched : reader.poll(maxWait)) {
-                ChangelogCursor cursor = cursor(fetched.partition());
-                if (!isLimited(cursor)) {
-                    cursor.raiseEnd(fetched.nextOffset()
-                            + reader.lag(fetched.partition()).orElse(0));
-                }
-                cursor.offer(fetched);
-            }
-        } catch (OffsetOutOfRangeException e) {
-            recoverFromGap(e);
-        }
-    }
-
-    private void recoverFromGap(OffsetOutOfRangeException gap) {
-        LOG.info("changelogs no longer have the offsets {}", gap.offsetOutOfRangePartitions());
-        if (gap instanceof LogTruncationException) {
-            gap.partitions()
-                    .forEach(partition -> Objects.requireNonNull(
-                                    verifiers.get(cursor(partition).replica()))
-                            .truncated(partition));
-        }
-        List<Long> before = positions();
-        position();
-        if (positions().equals(before)) {
-            throw gap; // the log's bounds do not explain it, so it counts as a failed read
-        }
-    }
-
-    private List<Long> positions() {
-        return cursors.values().stream().map(ChangelogCursor::position).toList();
-    }
-
-    private boolean applyPending() {
-        boolean applied = false;
-        for (ChangelogCursor cursor : cursors.values()) {
-            if (cursor.hasPending()) {
-                int records = cursor.applyPending();
-                pauseAtLimit(cursor);
-                listener.applied(cursor, records);
-                applied = true;
-            }
-        }
-        return applied;
-    }
-
-    private boolean isLimited(ChangelogCursor cursor) {
-        return role == Role.RESTORE || cursor.replica().endsAtCommittedOffset();
-    }
-
-    private void pauseAtLimit(ChangelogCursor cursor) {
-        if (isLimited(cursor) && cursor.isAtEnd()) {
-            reader.seek(cursor.partition(), cursor.position());
-            reader.pause(Set.of(cursor.partition()));
-        }
-    }
-
-    private void raiseEnds() {
-        List<Replica> replicas = replicas();
-        newBounds
-                .poll(monotonicMs(), () -> ChangelogBounds.lookUp(log.topics(), groupId, replicas, clock.nowMs()))
-                .ifPresent(bounds -> verifiers.values().forEach(verifier -> positioned &= verifier.aimAt(bounds)));
-        if (replicas.stream().anyMatch(Replica::endsAtCommittedOffset)) {
-            newCommittedOffsets
-                    .poll(monotonicMs(), () -> ChangelogBounds.committedOffsets(log.topics(), groupId, replicas))
-                    .ifPresent(offsets -> offsets.forEach(this::raiseLimit));
-        }
-    }
-
-    private void raiseLimit(TopicPartition source, long committedOffset) {
-        ChangelogCursor cursor = cursor(source);
-        if (committedOffset > cursor.endOffset() && !cursor.hasPending()) {
-            cursor.raiseEnd(committedOffset);
-            reader.resume(Set.of(source));
-        }
+    private Duration limited(Duration maxWait) {
+        return isPositioned() || maxWait.compareTo(LOOKUP_WAIT) < 0 ? maxWait : LOOKUP_WAIT;
     }
 
     private List<ChangelogCursor> blockedCursors() {
-        return cursors.values().stream()
-                .filter(cursor ->
-                        !cursor.isAtEnd() && reader.lag(cursor.partition()).equals(OptionalLong.of(0)))
+        return stores.values().stream()
+                .flatMap(store -> store.cursors.stream())
+                .filter(reader::isBlocked)
                 .toList();
     }
 
-    private List<Replica> replicas() {
-        return List.copyOf(verifiers.keySet());
+    /** Returns whether {@link #step()} has nothing to do until a lookup ends or the reader is polled. */
+    public boolean isWaiting() {
+        for (Followed store : stores.values()) {
+            if (!store.isWaiting()) {
+                return false;
+            }
+        }
+        return clock.monotonicMs() - steppedAtMs < BLOCKED_CHECK_INTERVAL_MS;
     }
 
-    private ChangelogCursor cursor(TopicPartition partition) {
-        return Objects.requireNonNull(cursors.get(partition), () -> partition + " is not followed");
-    }
-
-    private long monotonicMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+    /** Returns whether all stores have been validated against their changelogs since the last failure. */
+    public boolean isPositioned() {
+        return stores.values().stream().allMatch(store -> store.positioned);
     }
 
     /** Returns whether every store has reached the end offsets that its changelog had when reading began. */
     public boolean isCaughtUp() {
-        return positioned && verifiers.values().stream().allMatch(ReplicaVerifier::isCaughtUp);
+        return stores.values().stream().allMatch(store -> store.positioned && store.verifier.isCaughtUp());
     }
 
     /**
-     * Describes the stores that could not advance in the last {@link #step} because of an open transaction or a lagging
-     * broker replica; empty if there were none.
+     * Describes the stores that could not advance in the last step because of an open transaction or a lagging broker
+     * replica; empty if there were none.
      */
     public Optional<String> waitingFor() {
         return blocked.describe();
     }
 
-    /** Makes the current or next {@link #step} stop waiting for records. */
+    /** Makes the current or next {@link #step(Duration)} stop waiting for records. */
     public void wakeup() {
         reader.wakeup();
     }
 
+    /** Closes the reader. */
     @Override
     public void close() {
         reader.close();
+    }
+
+    /** A store with the state of reading its changelog. */
+    private final class Followed {
+        private final Replica replica;
+        private final ReplicaVerifier verifier;
+        private final List<ChangelogCursor> cursors;
+        private final PeriodicLookup<ChangelogBounds> newBounds;
+        private final PeriodicLookup<Map<TopicPartition, Long>> newCommittedOffsets;
+        private boolean positioned;
+        /** The lookup against which the store will be validated; null if it is positioned, or none has started. */
+        private @Nullable CompletableFuture<ChangelogBounds> lookup;
+        /** The failed read that the next validation must explain. */
+        private @Nullable OffsetOutOfRangeException gap;
+
+        Followed(Replica replica) {
+            boolean stopsAtEnd = role == Role.RESTORE || replica.endsAtCommittedOffset();
+            this.replica = replica;
+            this.verifier = new ReplicaVerifier(replica, log.topics().canDelete(), clock);
+            this.cursors = replica.partitions().stream()
+                    .map(partition -> new ChangelogCursor(replica, partition, stopsAtEnd))
+                    .toList();
+            this.newBounds = new PeriodicLookup<>(BOUNDS_INTERVAL_MS, this::lookUpBounds);
+            this.newCommittedOffsets = new PeriodicLookup<>(
+                    COMMITTED_OFFSETS_INTERVAL_MS, () -> lookups.lastCommitted(groupId, replica.partitions()));
+        }
+
+        private CompletableFuture<ChangelogBounds> lookUpBounds() {
+            return ChangelogBounds.lookUp(lookups, groupId, replica, tombstoneHorizons(), clock.nowMs());
+        }
+
+        /** Does not block: only the embedded log reports horizons. */
+        private Map<TopicPartition, Long> tombstoneHorizons() {
+            return log.topics().tombstoneHorizons(replica.partitions());
+        }
+
+        /** Positions the store as far as that is possible without waiting, and returns whether a lookup had ended. */
+        boolean position() {
+            if (positioned) {
+                return false;
+            }
+            if (lookup == null) {
+                lookup = lookUpBounds();
+            }
+            if (!lookup.isDone()) {
+                return false;
+            }
+            ChangelogBounds bounds = PartitionLookups.resultOf(lookup);
+            lookup = null;
+            verify(bounds);
+            if (role != Role.RESTORE || !cursors.stream().allMatch(ChangelogCursor::isAtEnd)) {
+                reader.add(cursors);
+                // From here on the log keeps the tombstones, but it may have removed some since the lookup.
+                if (!tombstoneHorizons().equals(bounds.tombstoneHorizons())) {
+                    unposition();
+                    return true;
+                }
+            }
+            cursors.forEach(listener::positioned);
+            newBounds.restart(clock.monotonicMs());
+            newCommittedOffsets.restart(clock.monotonicMs());
+            positioned = true;
+            return true;
+        }
+
+        private void verify(ChangelogBounds bounds) {
+            List<Long> before = positions();
+            verifier.verify(bounds);
+            cursors.forEach(cursor -> cursor.restart(bounds.endOffset(cursor.partition())));
+            if (gap != null && positions().equals(before)) {
+                throw gap; // the log's bounds do not explain it, so it counts as a failed read
+            }
+            gap = null;
+        }
+
+        private List<Long> positions() {
+            return cursors.stream().map(ChangelogCursor::position).toList();
+        }
+
+        void unposition() {
+            positioned = false;
+            lookup = null;
+            gap = null;
+            reader.remove(cursors);
+        }
+
+        boolean hasFetched() {
+            return positioned && cursors.stream().anyMatch(ChangelogCursor::hasFetched);
+        }
+
+        boolean isWaiting() {
+            return positioned ? !hasFetched() : lookup != null && !lookup.isDone();
+        }
+
+        /** Applies the fetched records, and returns whether there were any or the store must be positioned again. */
+        boolean advance(long nowMs) {
+            if (!positioned) {
+                return false;
+            }
+            boolean applied = false;
+            for (ChangelogCursor cursor : cursors) {
+                RuntimeException failure = cursor.failure();
+                if (failure instanceof OffsetOutOfRangeException outOfRange) {
+                    recoverFrom(outOfRange);
+                    return true;
+                } else if (failure != null) {
+                    throw failure;
+                } else if (cursor.hasFetched()) {
+                    listener.applied(cursor, cursor.applyPending());
+                    applied = true;
+                }
+            }
+            if ((role != Role.RESTORE && !raiseEnds(nowMs)) || !verifier.checkpointAtGoal()) {
+                unposition();
+                return true;
+            }
+            return applied;
+        }
+
+        private void recoverFrom(OffsetOutOfRangeException outOfRange) {
+            LOG.info("changelogs no longer have the offsets {}", outOfRange.offsetOutOfRangePartitions());
+            if (outOfRange instanceof LogTruncationException) {
+                replica.partitions().stream()
+                        .filter(outOfRange.partitions()::contains)
+                        .forEach(verifier::truncated);
+            }
+            unposition();
+            gap = outOfRange;
+        }
+
+        /** Follows a growing changelog. Returns false if the store must be validated again. */
+        private boolean raiseEnds(long nowMs) {
+            if (replica.endsAtCommittedOffset()) {
+                newCommittedOffsets
+                        .poll(nowMs)
+                        .ifPresent(offsets -> cursors.forEach(
+                                cursor -> cursor.raiseEnd(offsets.getOrDefault(cursor.partition(), 0L))));
+            }
+            return newBounds.poll(nowMs).map(verifier::aimAt).orElse(true);
+        }
     }
 
     /** The kind of stores that a follower updates. */

@@ -1,7 +1,6 @@
 package io.streamwright.store.changelog;
 
 import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Clock;
 import io.streamwright.store.changelog.Divergence.Kind;
 import io.streamwright.store.committed.Checkpoint;
@@ -39,7 +38,7 @@ final class ReplicaVerifier {
 
     private final Replica replica;
     private final String topic;
-    private final LogTopics topics;
+    private final boolean logDeletesTopics;
     private final Clock clock;
     private Phase phase = Phase.RESUMING;
     /**
@@ -55,10 +54,10 @@ final class ReplicaVerifier {
      */
     private Map<TopicPartition, Long> verifiedHorizons = Map.of();
 
-    ReplicaVerifier(Replica replica, LogTopics topics, Clock clock) {
+    ReplicaVerifier(Replica replica, boolean logDeletesTopics, Clock clock) {
         this.replica = replica;
         this.topic = replica.partitions().get(0).topic();
-        this.topics = topics;
+        this.logDeletesTopics = logDeletesTopics;
         this.clock = clock;
     }
 
@@ -88,7 +87,7 @@ final class ReplicaVerifier {
         truncation = null;
         verifiedHorizons = bounds.tombstoneHorizons();
         if (isEmpty()) {
-            replica.checkpoint(new Checkpoint(bounds.topicId(topic), bounds.timeMs(), 0));
+            replica.checkpoint(new Checkpoint(bounds.topicId(), bounds.timeMs(), 0));
             phase = Phase.REBUILDING;
         }
         for (TopicPartition partition : replica.partitions()) {
@@ -104,7 +103,7 @@ final class ReplicaVerifier {
     }
 
     private Optional<Divergence> replaced(ChangelogBounds bounds) {
-        Uuid id = bounds.topicId(topic);
+        Uuid id = bounds.topicId();
         return replica.checkpoint()
                 .filter(last -> last.isOfAnotherTopicThan(id))
                 .map(last -> new Divergence(
@@ -137,7 +136,7 @@ final class ReplicaVerifier {
     }
 
     private boolean isCutOff(long position, long startOffset) {
-        if (!topics.canDelete()) {
+        if (!logDeletesTopics) {
             // On such a log a reset deletes the records instead of the topic, so the topic id stays.
             return position < startOffset || (position == startOffset && replica.hasEntriesOfInternalTopic());
         }
@@ -157,7 +156,7 @@ final class ReplicaVerifier {
         if (phase != Phase.RESUMING && ageMs < MIN_STALL_MS) {
             return Optional.empty();
         }
-        long retentionMs = topics.tombstoneRetentionMs(topic).orElse(Long.MAX_VALUE);
+        long retentionMs = bounds.tombstoneRetentionMs().orElse(Long.MAX_VALUE);
         return ageMs < retentionMs
                 ? Optional.empty()
                 : Optional.of(new Divergence(
@@ -212,7 +211,7 @@ final class ReplicaVerifier {
                     outdated.get().reason());
         }
         long timeMs = outdated.isPresent() ? clock.nowMs() : bounds.timeMs(); // or the next goal would be late too
-        replica.checkpoint(new Checkpoint(bounds.topicId(topic), timeMs, endOffset(bounds)));
+        replica.checkpoint(new Checkpoint(bounds.topicId(), timeMs, endOffset(bounds)));
         phase = Phase.FOLLOWING;
         goal = null;
         return true;

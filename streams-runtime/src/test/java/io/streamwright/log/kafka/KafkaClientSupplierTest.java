@@ -19,8 +19,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,11 +46,18 @@ final class KafkaClientSupplierTest {
 
     @Test
     @Tag("broker")
-    void applicationWithASupplier_getsEveryKindOfClientFromIt(@TempDir Path state) throws InterruptedException {
+    void applicationWithASupplier_getsEveryKindOfClientFromIt(@TempDir Path state) throws Exception {
         String address = KafkaBroker.shared().address();
         try (LogClient log = Logs.open(address, Map.of())) {
             log.topics().create(new TopicSpec("supplied-in", 1, Map.of()));
             log.topics().create(new TopicSpec("supplied-global", 1, Map.of()));
+            log.topics().create(new TopicSpec("supplied-rows-changelog", 1, Map.of("cleanup.policy", "compact")));
+        }
+        // A restore consumer is created only if there is something to restore.
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", address), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("supplied-rows-changelog", "a", "1"))
+                    .get();
         }
         var builder = new StreamsBuilder();
         builder.table("supplied-in", Consumed.with(Serdes.String(), Serdes.String()), Materialized.as("rows"));

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.read;
 
+import com.google.common.collect.Maps;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.ReaderOptions;
@@ -58,11 +59,11 @@ public final class CommittedReader implements LogReader {
             PartitionCursor known = cursors.get(partition);
             next.put(partition, known == null ? new PartitionCursor(partition, topics.view(partition), signal) : known);
         }
-        next.values().stream()
-                .filter(cursor -> !cursors.containsValue(cursor))
+        Maps.filterKeys(next, partition -> !cursors.containsKey(partition))
+                .values()
                 .forEach(cursor -> cursor.view().addReader(cursor));
-        cursors.values().stream()
-                .filter(cursor -> !next.containsValue(cursor))
+        Maps.filterKeys(cursors, partition -> !next.containsKey(partition))
+                .values()
                 .forEach(cursor -> cursor.view().removeReader(cursor));
         cursors = next;
         turn = new ArrayList<>(next.values());

@@ -1,0 +1,133 @@
+package io.streamwright.log.client;
+
+import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.OffsetQuery;
+import io.streamwright.loop.Clock;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Looks up offsets and topic properties for an event loop, which must not wait for the log.
+ *
+ * <p>The requests run on {@link LogClient#blockingCalls}, so on the embedded log every result is complete on return.
+ * Lookups of the same kind share requests, and a partition without a leader delays only its own results. Thread-safe.
+ */
+public final class PartitionLookups {
+    private final LogClient log;
+    private final BatchedLookup<Uuid> topicIds;
+    private final BatchedLookup<OptionalLong> tombstoneRetentions;
+    private final Map<OffsetQuery, BatchedLookup<Long>> offsets = new ConcurrentHashMap<>();
+    private final Map<Duration, BatchedLookup<Long>> offsetsByAge = new ConcurrentHashMap<>();
+    private final Map<String, BatchedLookup<Long>> lastCommittedByGroup = new ConcurrentHashMap<>();
+    private final Map<String, BatchedLookup<Long>> stableCommittedByGroup = new ConcurrentHashMap<>();
+
+    public PartitionLookups(LogClient log) {
+        this.log = log;
+        this.topicIds = ofTopic(topic -> log.topics().topicIds(Set.of(topic)).getOrDefault(topic, Uuid.ZERO_UUID));
+        this.tombstoneRetentions = ofTopic(topic -> log.topics().tombstoneRetentionMs(topic));
+    }
+
+    private <V> BatchedLookup<V> ofTopic(Function<String, V> property) {
+        return new BatchedLookup<>(log.blockingCalls(), partitions -> {
+            CompletableFuture<V> value = CompletableFuture.completedFuture(
+                    property.apply(partitions.iterator().next().topic()));
+            return Maps.toMap(partitions, partition -> value);
+        });
+    }
+
+    /** Looks up the id of a partition's topic; {@link Uuid#ZERO_UUID} on a log without ids. */
+    public CompletableFuture<Uuid> topicId(TopicPartition partition) {
+        return only(topicIds.get(Set.of(partition)));
+    }
+
+    /** Looks up {@code delete.retention.ms} of a partition's topic; empty if it is not compacted. */
+    public CompletableFuture<OptionalLong> tombstoneRetentionMs(TopicPartition partition) {
+        return only(tombstoneRetentions.get(Set.of(partition)));
+    }
+
+    /** Looks up an offset of each partition. */
+    public CompletableFuture<Map<TopicPartition, Long>> offsets(Collection<TopicPartition> partitions, OffsetQuery query) {
+        return offsets.computeIfAbsent(
+                        query,
+                        any -> new BatchedLookup<>(
+                                log.blockingCalls(), batch -> log.topics().requestOffsets(batch, query)))
+                .get(partitions);
+    }
+
+    /** Looks up an offset of one partition. */
+    public CompletableFuture<Long> offset(TopicPartition partition, OffsetQuery query) {
+        return only(offsets(Set.of(partition), query));
+    }
+
+    /**
+     * Looks up the first offset of a partition whose record is at most {@code age} old.
+     *
+     * @param clock the same for all calls; read when the request is sent
+     */
+    public CompletableFuture<Long> offsetNotOlderThan(TopicPartition partition, Duration age, Clock clock) {
+        return only(offsetsByAge
+                .computeIfAbsent(
+                        age,
+                        any -> new BatchedLookup<>(
+                                log.blockingCalls(),
+                                batch -> log.topics()
+                                        .requestOffsets(
+                                                batch, OffsetQuery.at(Math.max(0, clock.nowMs() - age.toMillis())))))
+                .get(Set.of(partition)));
+    }
+
+    /** Looks up a group's offsets regardless of pending transactions; 0 where it has none. */
+    public CompletableFuture<Map<TopicPartition, Long>> lastCommitted(
+            String groupId, Collection<TopicPartition> partitions) {
+        return lastCommittedByGroup
+                .computeIfAbsent(groupId, any -> ofGroup(batch -> log.topics().lastCommittedOffsets(groupId)))
+                .get(partitions);
+    }
+
+    /** Looks up a group's offsets, which fails while a transaction on them is pending; 0 where it has none. */
+    public CompletableFuture<Map<TopicPartition, Long>> stableCommitted(
+            String groupId, Collection<TopicPartition> partitions) {
+        return stableCommittedByGroup
+                .computeIfAbsent(groupId, any -> ofGroup(batch -> log.topics().committedOffsets(groupId, batch)))
+                .get(partitions);
+    }
+
+    private BatchedLookup<Long> ofGroup(Function<Set<TopicPartition>, Map<TopicPartition, OffsetAndMetadata>> fetch) {
+        return new BatchedLookup<>(log.blockingCalls(), partitions -> {
+            Map<TopicPartition, OffsetAndMetadata> committed = fetch.apply(partitions);
+            return Maps.toMap(partitions, partition -> {
+                OffsetAndMetadata offset = committed.get(partition);
+                return CompletableFuture.completedFuture(offset == null ? 0L : offset.offset());
+            });
+        });
+    }
+
+    private static <V> CompletableFuture<V> only(CompletableFuture<Map<TopicPartition, V>> lookup) {
+        return lookup.thenApply(values -> Iterables.getOnlyElement(values.values()));
+    }
+
+    /** Returns the result of a lookup, or throws the log's exception. Blocks unless the lookup is done. */
+    public static <V> V resultOf(CompletableFuture<V> lookup) {
+        try {
+            return lookup.join();
+        } catch (CompletionException failure) {
+            if (failure.getCause() != null) {
+                Throwables.throwIfUnchecked(failure.getCause());
+            }
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.streamwright.store.changelog;
+
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.ReaderOptions.Purpose;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches the changelogs of many stores with one consumer.
+ *
+ * <p>A poll only leaves records and errors with the cursors, so that each store's owner applies or throws them in its
+ * own turn. A partition is paused until its cursor can take more.
+ *
+ * <p>Confined to the thread that owns the stores, but any thread may call {@link #wakeup}.
+ */
+public final class ChangelogReader implements AutoCloseable {
+    private final LogClient log;
+    private final Purpose purpose;
+    private final Map<TopicPartition, ChangelogCursor> cursors = new LinkedHashMap<>();
+    private final Set<TopicPartition> paused = new HashSet<>();
+    // Volatile: read by the threads that call wakeup().
+    private volatile @Nullable LogReader consumer;
+
+    /** Creates a reader, which opens its consumer when it is first needed. */
+    public ChangelogReader(LogClient log, Purpose purpose) {
+        this.log = log;
+        this.purpose = purpose;
+    }
+
+    /** Returns the consumer, after opening it if necessary. */
+    LogReader open() {
+        LogReader current = consumer;
+        if (current == null) {
+            current = log.openReader(ReaderOptions.DEFAULT.with(purpose));
+            consumer = current;
+        }
+        return current;
+    }
+
+    /** Starts to fetch at the cursors' positions. After a failure, the caller must {@link #remove} them. */
+    void add(List<ChangelogCursor> added) {
+        LogReader reader = open();
+        for (ChangelogCursor cursor : added) {
+            ChangelogCursor other = cursors.putIfAbsent(cursor.partition(), cursor);
+            if (other != null) {
+                throw new IllegalStateException("stores " + other.store() + " and " + cursor.store()
+                        + " have the same changelog " + cursor.partition());
+            }
+        }
+        reader.assign(cursors.keySet());
+        added.forEach(cursor -> reader.seek(cursor.partition(), cursor.position()));
+    }
+
+    /** Stops fetching for those of the cursors that were added. */
+    void remove(List<ChangelogCursor> removed) {
+        boolean changed = false;
+        for (ChangelogCursor cursor : removed) {
+            if (cursors.remove(cursor.partition(), cursor)) {
+                paused.remove(cursor.partition());
+                changed = true;
+            }
+        }
+        if (changed) {
+            open().assign(cursors.keySet());
+        }
+    }
+
+    /**
+     * Polls once, and returns whether a cursor has received records or an error. An error that names no partition
+     * goes to all cursors that were waiting for records.
+     */
+    public boolean poll(Duration maxWait) {
+        List<ChangelogCursor> reading =
+                cursors.values().stream().filter(ChangelogCursor::wantsRecords).toList();
+        if (reading.isEmpty() && maxWait.isZero()) {
+            return false;
+        }
+        try {
+            LogReader reader = open();
+            updatePaused(reader);
+            List<FetchedRecords> polled = reader.poll(maxWait);
+            polled.forEach(fetched -> offer(reader, fetched));
+            return !polled.isEmpty();
+        } catch (RuntimeException e) {
+            if (reading.isEmpty()) {
+                throw e;
+            }
+            List<ChangelogCursor> named = reading.stream()
+                    .filter(cursor -> e instanceof OffsetOutOfRangeException gap
+                            && gap.partitions().contains(cursor.partition()))
+                    .toList();
+            (named.isEmpty() ? reading : named).forEach(cursor -> cursor.fail(e));
+            return true;
+        }
+    }
+
+    private void updatePaused(LogReader reader) {
+        List<TopicPartition> toPause = new ArrayList<>();
+        List<TopicPartition> toResume = new ArrayList<>();
+        cursors.forEach((partition, cursor) -> {
+            if (cursor.wantsRecords() ? paused.remove(partition) : paused.add(partition)) {
+                (cursor.wantsRecords() ? toResume : toPause).add(partition);
+            }
+        });
+        reader.pause(toPause);
+        reader.resume(toResume);
+    }
+
+    private void offer(LogReader reader, FetchedRecords fetched) {
+        TopicPartition partition = fetched.partition();
+        ChangelogCursor cursor = Objects.requireNonNull(cursors.get(partition), () -> partition + " is not followed");
+        if (!cursor.stopsAtEnd()) {
+            cursor.raiseEnd(fetched.nextOffset() + reader.lag(partition).orElse(0));
+        } else if (fetched.nextOffset() > cursor.endOffset()) {
+            reader.seek(partition, cursor.endOffset()); // the rest is needed if the end is raised
+        }
+        cursor.offer(fetched);
+    }
+
+    /** Returns whether the cursor is before its end although the consumer has read all that it can. */
+    boolean isBlocked(ChangelogCursor cursor) {
+        return !cursor.isAtEnd()
+                && cursors.containsKey(cursor.partition())
+                && open().lag(cursor.partition()).equals(OptionalLong.of(0));
+    }
+
+    /** Makes the current or next {@link #poll} of an open consumer stop waiting for records. */
+    void wakeup() {
+        LogReader current = consumer;
+        if (current != null) {
+            current.wakeup();
+        }
+    }
+
+    /** Closes the consumer, if one was opened. */
+    @Override
+    public void close() {
+        LogReader current = consumer;
+        if (current != null) {
+            current.close();
+        }
+    }
+}

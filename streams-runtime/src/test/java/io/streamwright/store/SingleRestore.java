@@ -1,0 +1,33 @@
+package io.streamwright.store;
+
+import io.streamwright.log.LogClient;
+import io.streamwright.store.changelog.RestoreProgress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Restores one task's stores as a worker would. */
+final class SingleRestore implements AutoCloseable {
+    private final Restorer restorer;
+    private final RestoreProcess process;
+
+    SingleRestore(LogClient log, TaskStores stores, RestoreProgress progress) {
+        restorer = new Restorer(log, progress);
+        process = restorer.start(stores, CompletableFuture.completedFuture(null));
+    }
+
+    /** Applies at most one poll's records, and returns whether the stores are restored. */
+    boolean step() {
+        return process.step() || (restorer.poll() && process.step());
+    }
+
+    Optional<String> waitingFor() {
+        return process.waitingFor();
+    }
+
+    @Override
+    public void close() {
+        try (restorer) {
+            process.close();
+        }
+    }
+}
