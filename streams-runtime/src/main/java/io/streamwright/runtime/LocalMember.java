@@ -17,6 +17,7 @@ import io.streamwright.processor.assignment.TaskInfo;
 import io.streamwright.processor.assignment.TaskTopicPartition;
 import io.streamwright.runtime.disk.AbandonedState;
 import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.runtime.disk.TaskDirectories;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.standby.LocalState;
@@ -45,6 +46,7 @@ final class LocalMember implements RebalanceParticipant.Member {
     private final LogClient log;
     private final LayoutTracker layout;
     private final Runnable recordDeployment;
+    private final TaskDirectories directories = new TaskDirectories();
     private final LocalState localState;
     private final AbandonedState abandoned;
 
@@ -68,7 +70,7 @@ final class LocalMember implements RebalanceParticipant.Member {
         this.layout = layout;
         this.recordDeployment = recordDeployment;
         this.localState = new LocalState(
-                settings.stateDirectory(), () -> log.hasSharedGroups() ? tasksWithChangelog() : Set.of(), id -> {
+                settings.stateDirectory(), directories, () -> log.hasSharedGroups() ? tasksWithChangelog() : Set.of(), id -> {
                     try (StandbyTask stored =
                             definitions.openStandby(layout.task(id), TaskDefinition.GlobalStores.NONE)) {
                         return stored.positions();
@@ -85,9 +87,14 @@ final class LocalMember implements RebalanceParticipant.Member {
         }
         this.abandoned = new AbandonedState(
                 directory,
+                directories,
                 Duration.ofMillis(config.getLong(StreamsConfig.STATE_CLEANUP_DELAY_MS_CONFIG)),
                 services.clock(),
                 localState::changed);
+    }
+
+    TaskDirectories directories() {
+        return directories;
     }
 
     LocalState localState() {

@@ -135,6 +135,7 @@ final class RunningApp {
                                 settings.workers().errors(),
                                 services.clock()),
                         id -> openStandby(engine, layout.task(id)),
+                        member.directories(),
                         member.localState(),
                         services.restoreReports().standbys(),
                         services.localTasks(),
@@ -146,7 +147,7 @@ final class RunningApp {
                         "standby-updating-tasks",
                         "The number of open standby tasks",
                         () -> services.localTasks().assignedStandbys().size());
-        this.workers = new WorkerPool(engine, layout, standbys, membership);
+        this.workers = new WorkerPool(engine, layout, standbys, member.directories(), membership);
 
         member.abandoned().start(threadName("cleaner"));
         if (isRemote || !layout.patterns().isEmpty()) { // a topic of the embedded log keeps its partitions

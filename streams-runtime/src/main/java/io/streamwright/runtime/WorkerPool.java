@@ -5,6 +5,7 @@ import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.disk.TaskDirectories;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.TaskHolder;
 import io.streamwright.runtime.query.WorkerTasks;
@@ -42,6 +43,7 @@ final class WorkerPool implements TaskHolder {
     private final Supervisor supervisor;
     private final LayoutTracker layout;
     private final Standbys standbys;
+    private final TaskDirectories directories;
     private final GroupMembership membership;
     /** The current or destination worker of each task, including tasks being revoked. */
     private final Map<TaskId, Worker> owners = new HashMap<>();
@@ -67,7 +69,7 @@ final class WorkerPool implements TaskHolder {
     private boolean started;
 
     /** Creates a pool with one idle worker, which waits for {@link #start}. */
-    WorkerPool(Engine engine, LayoutTracker layout, Standbys standbys, GroupMembership membership) {
+    WorkerPool(Engine engine, LayoutTracker layout, Standbys standbys, TaskDirectories directories, GroupMembership membership) {
         WorkerSettings settings = engine.services().settings().workers();
         this.engine = engine;
         this.supervisor = engine.services().supervisor();
@@ -75,6 +77,7 @@ final class WorkerPool implements TaskHolder {
         this.targetWorkers = settings.count();
         this.layout = layout;
         this.standbys = standbys;
+        this.directories = directories;
         this.membership = membership;
         if (!layout.tasks().isEmpty()) {
             supervisor.rebalanceUntilReady(Set.of(ASSIGNMENT));
@@ -212,7 +215,8 @@ final class WorkerPool implements TaskHolder {
             TaskSpec spec = layout.task(task);
             owners.put(task, owner);
             specs.put(task, spec);
-            standbys.release(task, () -> owner.assign(spec));
+            directories.reserve(task, () -> owner.assign(spec));
+            standbys.promote(task);
         }
     }
 
@@ -235,6 +239,7 @@ final class WorkerPool implements TaskHolder {
     private void released(TaskSpec task) {
         boolean last;
         synchronized (this) {
+            directories.release(task.id());
             owners.remove(task.id());
             specs.remove(task.id());
             leaving.remove(task.id());

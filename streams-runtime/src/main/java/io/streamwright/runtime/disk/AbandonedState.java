@@ -32,6 +32,7 @@ public final class AbandonedState implements AutoCloseable {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
 
     private final StateDirectory directory;
+    private final TaskDirectories users;
     private final Duration delay;
     private final Clock clock;
     private final Consumer<TaskId> onDeleted;
@@ -43,8 +44,10 @@ public final class AbandonedState implements AutoCloseable {
     private @Nullable LoopThread thread;
 
     /** Creates a cleaner, which deletes nothing until both {@link #start} and {@link #tasksHere} are called. */
-    public AbandonedState(StateDirectory directory, Duration delay, Clock clock, Consumer<TaskId> onDeleted) {
+    public AbandonedState(
+            StateDirectory directory, TaskDirectories users, Duration delay, Clock clock, Consumer<TaskId> onDeleted) {
         this.directory = directory;
+        this.users = users;
         this.delay = delay;
         this.clock = clock;
         this.onDeleted = onDeleted;
@@ -97,7 +100,7 @@ public final class AbandonedState implements AutoCloseable {
         if (awayNanos < delay.toNanos()) {
             return;
         }
-        if (directory.delete(task)) {
+        if (deleteUnlessInUse(task)) {
             LOG.info(
                     "state of task {} in {} is deleted, the task has been away for {} ms",
                     task,
@@ -106,6 +109,17 @@ public final class AbandonedState implements AutoCloseable {
             onDeleted.accept(task);
         }
         awaySinceNanos.remove(task); // restarts the delay if the task is still closing
+    }
+
+    private boolean deleteUnlessInUse(TaskId task) {
+        if (!users.tryBorrow(task)) {
+            return false;
+        }
+        try {
+            return directory.delete(task);
+        } finally {
+            users.giveBack(task);
+        }
     }
 
     /** Stops the thread, with a bounded wait for any deletion in progress. */

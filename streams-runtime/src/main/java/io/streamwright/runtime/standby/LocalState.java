@@ -2,6 +2,7 @@ package io.streamwright.runtime.standby;
 
 import io.streamwright.errors.LockException;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.disk.TaskDirectories;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class LocalState {
     private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
 
     private final Path directory;
+    private final TaskDirectories users;
     private final Supplier<Set<TaskId>> logged;
     private final ToLongFunction<TaskId> onDisk;
     private final Map<TaskId, Long> followed = new ConcurrentHashMap<>();
@@ -37,8 +39,10 @@ public final class LocalState {
      * @param logged supplies the tasks that have changelogs
      * @param onDisk opens a task's stores and returns the sum of their changelog positions
      */
-    public LocalState(Path directory, Supplier<Set<TaskId>> logged, ToLongFunction<TaskId> onDisk) {
+    public LocalState(
+            Path directory, TaskDirectories users, Supplier<Set<TaskId>> logged, ToLongFunction<TaskId> onDisk) {
         this.directory = directory;
+        this.users = users;
         this.logged = logged;
         this.onDisk = onDisk;
     }
@@ -91,6 +95,17 @@ public final class LocalState {
         if (known != null) {
             return known;
         }
+        if (!users.tryBorrow(task)) {
+            return 0;
+        }
+        try {
+            return read(task);
+        } finally {
+            users.giveBack(task);
+        }
+    }
+
+    private long read(TaskId task) {
         if (!Files.isDirectory(directory.resolve(task.toString()))) {
             return 0;
         }

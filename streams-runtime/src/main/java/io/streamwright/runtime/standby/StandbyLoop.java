@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class StandbyLoop {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyLoop.class);
 
-    /** The interval between attempts to open a task whose state directory is still locked. */
+    /** The interval between attempts to open a task whose state directory is still in use. */
     private static final long OPEN_RETRY_MS = 100;
 
     /** The capacity of the standby thread's message queue. Each rebalance posts only a few messages. */
@@ -65,12 +65,11 @@ final class StandbyLoop {
         mailbox.post(() -> assign(next));
     }
 
-    /** Closes a task that becomes active on this instance, and then calls back. Thread-safe. */
-    void release(TaskId task, Runnable then) {
+    /** Closes a task that becomes active on this instance. Thread-safe. */
+    void promote(TaskId task) {
         mailbox.post(() -> {
             assigned.remove(task);
             revoke(task, SuspendReason.PROMOTED);
-            then.run();
         });
     }
 
@@ -110,14 +109,22 @@ final class StandbyLoop {
     }
 
     private void open(TaskId id) {
+        if (!support.directories().tryBorrow(id)) {
+            openNotBeforeMs = nowMs() + OPEN_RETRY_MS;
+            return;
+        }
         try {
             StandbyTask task = support.opener().apply(id);
             tasks.put(id, task);
             progress.opened(task);
             task.replicas().forEach(follower::add);
         } catch (LockException inUse) {
-            LOG.debug("the state of task {} is still in use: {}", id, inUse.toString());
+            LOG.debug("another instance still uses the state of task {}: {}", id, inUse.toString());
             openNotBeforeMs = nowMs() + OPEN_RETRY_MS;
+        } finally {
+            if (!tasks.containsKey(id)) {
+                support.directories().giveBack(id);
+            }
         }
     }
 
@@ -143,7 +150,8 @@ final class StandbyLoop {
                     () -> task.replicas().forEach(follower::remove),
                     () -> progress.suspended(task, reason),
                     task::close,
-                    () -> support.localState().ended(id)));
+                    () -> support.localState().ended(id),
+                    () -> support.directories().giveBack(id)));
         }
     }
 

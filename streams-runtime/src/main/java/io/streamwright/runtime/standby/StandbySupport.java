@@ -2,6 +2,7 @@ package io.streamwright.runtime.standby;
 
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.disk.TaskDirectories;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.task.StandbyTask;
@@ -16,6 +17,7 @@ import java.util.function.Function;
 public record StandbySupport(
         Settings settings,
         Function<TaskId, StandbyTask> opener,
+        TaskDirectories directories,
         LocalState localState,
         StandbyReports reports,
         LocalTasks localTasks,

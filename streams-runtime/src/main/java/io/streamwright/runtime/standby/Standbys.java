@@ -48,20 +48,10 @@ public final class Standbys {
         }
     }
 
-    /**
-     * Closes the standby, if any, of a task that becomes active here.
-     *
-     * @param then called once its stores are closed, on the calling thread or the standby thread
-     */
-    public void release(TaskId task, Runnable then) {
-        StandbyLoop running;
-        synchronized (this) {
-            running = loop;
-        }
-        if (running == null) {
-            then.run();
-        } else {
-            running.release(task, then);
+    /** Asks the standby, if any, of a task that becomes active here to close and give back its directory. */
+    public synchronized void promote(TaskId task) {
+        if (loop != null) {
+            loop.promote(task);
         }
     }
 

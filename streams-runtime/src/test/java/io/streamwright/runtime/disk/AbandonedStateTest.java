@@ -28,6 +28,7 @@ final class AbandonedStateTest {
 
     private final HandClock clock = new HandClock();
     private final List<TaskId> deleted = new ArrayList<>();
+    private final TaskDirectories directories = new TaskDirectories();
     private AbandonedState state;
 
     @BeforeEach
@@ -36,7 +37,7 @@ final class AbandonedStateTest {
             Files.createDirectories(path.resolve(name).resolve("rows"));
             Files.writeString(path.resolve(name).resolve("rows").resolve("1.sst"), "x");
         }
-        state = new AbandonedState(new StateDirectory(path), DELAY, clock, deleted::add);
+        state = new AbandonedState(new StateDirectory(path), directories, DELAY, clock, deleted::add);
     }
 
     @Test
@@ -52,6 +53,18 @@ final class AbandonedStateTest {
 
         assertThat(left()).containsExactlyInAnyOrder("0_0", "global");
         assertThat(deleted).containsExactly(AWAY);
+    }
+
+    @Test
+    void revokedTaskThatAWorkerHasYetToOpen_keepsItsState() {
+        directories.reserve(AWAY, () -> {});
+        state.tasksHere(Set.of(HERE));
+        state.look();
+        clock.advance(DELAY);
+
+        state.look();
+
+        assertThat(left()).contains("0_1");
     }
 
     @Test

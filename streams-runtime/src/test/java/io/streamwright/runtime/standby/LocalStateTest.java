@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.errors.LockException;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.disk.TaskDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,13 +24,14 @@ final class LocalStateTest {
     Path directory;
 
     private final List<TaskId> openings = new ArrayList<>();
+    private final TaskDirectories directories = new TaskDirectories();
     private long onDisk = 100;
     private LocalState state;
 
     @BeforeEach
     void makeState() throws IOException {
         Files.createDirectory(directory.resolve(TASK.toString()));
-        state = new LocalState(directory, () -> Set.of(TASK, new TaskId(0, 1)), this::open);
+        state = new LocalState(directory, directories, () -> Set.of(TASK, new TaskId(0, 1)), this::open);
     }
 
     private long open(TaskId task) {
@@ -62,6 +64,30 @@ final class LocalStateTest {
         onDisk = 500;
 
         assertThat(state.positions(Set.of())).isEqualTo(Map.of(TASK, 500L));
+    }
+
+    @Test
+    void directoryIsReserved_isNotOpenedUntilItIsReleased() {
+        directories.reserve(TASK, () -> {});
+        assertThat(state.positions(Set.of())).isEmpty();
+        assertThat(openings).isEmpty();
+
+        directories.release(TASK);
+        assertThat(state.positions(Set.of())).isEqualTo(Map.of(TASK, 100L));
+    }
+
+    @Test
+    void taskIsAssignedWhileItsPositionsAreRead_workerGetsItAfterwards() {
+        List<String> events = new ArrayList<>();
+        var reading = new LocalState(directory, directories, () -> Set.of(TASK), task -> {
+            directories.reserve(task, () -> events.add("assigned"));
+            events.add("read");
+            return 100;
+        });
+
+        reading.positions(Set.of());
+
+        assertThat(events).containsExactly("read", "assigned");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.disk.TaskDirectories;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.task.StandbyTask;
@@ -38,6 +39,7 @@ final class StandbysTest {
     @TempDir
     Path directory;
 
+    private final TaskDirectories directories = new TaskDirectories();
     private final FaultyLog faults = new FaultyLog();
     private final LogClient log = faults.open("memory:standbys", Map.of());
     private final BlockingQueue<TaskId> openings = new LinkedBlockingQueue<>();
@@ -58,7 +60,8 @@ final class StandbysTest {
                 new StandbySupport(
                         new StandbySupport.Settings("app", 10, 0, errors, Clock.system()),
                         opener,
-                        new LocalState(directory, () -> Set.of(TASK), task -> 0),
+                        directories,
+                        new LocalState(directory, directories, () -> Set.of(TASK), task -> 0),
                         new StandbyReports(),
                         new LocalTasks(),
                         () -> {},
