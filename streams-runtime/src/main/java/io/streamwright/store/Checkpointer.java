@@ -22,16 +22,9 @@ final class Checkpointer {
      */
     private static final long RENEWAL_INTERVAL_MS = 60_000;
 
-    /**
-     * The time after which a store is flushed even if it has few writes. This bounds how outdated it appears after a
-     * crash, which must stay below the changelog's tombstone retention (a day by default on Kafka) to avoid a rebuild.
-     */
-    private static final long FLUSH_INTERVAL_MS = 600_000;
-
     private final TaskStore store;
     private final CommittedStorage storage;
     private @Nullable Checkpoint current;
-    private long flushedAtMs;
     private boolean verified;
     private long openPartitionTime = Checkpoint.NO_PARTITION_TIME;
     private long sealedPartitionTime = Checkpoint.NO_PARTITION_TIME;
@@ -70,10 +63,7 @@ final class Checkpointer {
      * For an empty store, saving is deferred until its first entries are written.
      */
     void verified(Checkpoint next) {
-        if (!verified) {
-            verified = true;
-            flushedAtMs = current == null ? next.timeMs() : current.timeMs();
-        }
+        verified = true;
         if (next.endOffset() == 0) {
             current = next;
             return;
@@ -124,17 +114,13 @@ final class Checkpointer {
 
     /**
      * Called after {@code updates} were written to storage: remembers the checkpoint (changelog topic id, time and end
-     * offset) that they saved for this store, and starts a flush if the flush interval has elapsed.
+     * offset) that they saved for this store.
      */
     void written(List<StoreUpdate> updates) {
         for (StoreUpdate update : updates) {
             Checkpoint next = update.checkpoint();
             if (next != null && update.store().equals(store.name())) {
                 current = next;
-                if (verified && next.timeMs() - flushedAtMs >= FLUSH_INTERVAL_MS) {
-                    flushedAtMs = next.timeMs();
-                    storage.flush();
-                }
             }
         }
     }

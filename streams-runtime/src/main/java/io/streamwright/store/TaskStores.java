@@ -62,6 +62,7 @@ public final class TaskStores implements AutoCloseable {
     private final Map<String, RestoreThrough> restoredThrough = new HashMap<>();
     private final Map<String, Runnable> feedClosers = new HashMap<>();
     private final TaskView view;
+    private final PeriodicFlush flushes;
     /** Whether a transaction has started to commit, and its writes have not been applied or rolled back yet. */
     private boolean sealed;
 
@@ -74,6 +75,7 @@ public final class TaskStores implements AutoCloseable {
         this.options = options;
         this.owner = owner;
         this.view = new TaskView(options.taskId());
+        this.flushes = new PeriodicFlush(storages, options.clock());
     }
 
     /**
@@ -328,7 +330,13 @@ public final class TaskStores implements AutoCloseable {
      */
     public void checkpoint(String store, Checkpoint checkpoint) {
         owner.check();
-        view.write(() -> named(store).checkpoints().verified(checkpoint));
+        Checkpointer checkpoints = named(store).checkpoints();
+        if (!checkpoints.isVerified()) {
+            checkpoints.current().ifPresent(saved -> flushes.foundCheckpoint(saved.timeMs()));
+        }
+        view.write(() -> checkpoints.verified(checkpoint));
+        flushes.changed();
+        flushes.flushIfDue();
     }
 
     /**
@@ -517,6 +525,10 @@ public final class TaskStores implements AutoCloseable {
         stores.values().forEach(store -> store.bytes().iterators().checkForLeaks(options.taskId()));
         sealed = false;
         stores.values().forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));
+        if (!updates.isEmpty()) {
+            flushes.changed();
+        }
+        flushes.flushIfDue();
         customs.forEach((name, custom) -> {
             custom.committed(position(name));
             if (!bytes(name).open().isEmpty()) {
@@ -524,6 +536,11 @@ public final class TaskStores implements AutoCloseable {
                         + " wrote changes after their transaction had committed: write buffered changes in flush()");
             }
         });
+    }
+
+    /** Starts the periodic flush of committed changes if it is due, and returns whether it was. Call it while idle too. */
+    public boolean flushIfDue() {
+        return flushes.flushIfDue();
     }
 
     /** Discards the writes of the open and committing transactions, at a cost independent of the state size. */

@@ -258,7 +258,7 @@ public final class Task {
         }
         inputs.skipGaps();
         if (!pipeline.hasWork(nowMs)) {
-            return false;
+            return context.stores().flushIfDue();
         }
         transaction.open(nowMs);
         long recordsBefore = pipeline.records();
