@@ -216,6 +216,11 @@ final class RecordPipeline implements TransactionParticipant {
         return hasInitWrites;
     }
 
+    /** Returns whether a closing task has something to commit although no transaction is open. */
+    boolean needsLastCommit() {
+        return hasInitWrites || time.hasMovedOffsets();
+    }
+
     EventTime time() {
         return time;
     }

@@ -494,7 +494,7 @@ public final class Task {
         if (transaction.isEndingBy(nowMs + MAX_BACKOFF_WHILE_CLOSING_MS)) {
             return transaction.step(nowMs);
         }
-        if (phase == TaskPhase.CLOSING && transaction.isIdle() && pipeline.hasInitWrites()) {
+        if (phase == TaskPhase.CLOSING && transaction.isIdle() && pipeline.needsLastCommit()) {
             transaction.open(nowMs);
         }
         if (phase == TaskPhase.CLOSING && transaction.isOpen()) {

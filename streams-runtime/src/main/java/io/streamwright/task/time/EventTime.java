@@ -208,13 +208,17 @@ public final class EventTime {
                 || (!transactionOpen && nowMs >= nextEmptyCommitMs && needsCommit());
     }
 
-    /**
-     * Returns whether a commit is needed because the event time of an input can advance, or input offsets have moved.
-     * Offsets that moved only past transaction markers and aborted records count too, or other tasks would take those
-     * for unread input.
-     */
     private boolean needsCommit() {
-        return canAdvance() || ((!outputs.isEmpty() || inputs.hasWatermarks()) && offsetSum() != savedOffsetSum);
+        return canAdvance() || hasMovedOffsets();
+    }
+
+    /**
+     * Returns whether input offsets have moved since the last commit started. Offsets that moved only past transaction
+     * markers and aborted records must be committed too. Otherwise other tasks would take those for unread input, and a
+     * restart would take them for lost input once retention has deleted them.
+     */
+    public boolean hasMovedOffsets() {
+        return offsetSum() != savedOffsetSum;
     }
 
     private boolean canAdvance() {
@@ -392,6 +396,10 @@ public final class EventTime {
     }
 
     private long offsetSum() {
-        return queues.stream().mapToLong(InputQueue::consumedOffset).sum();
+        long sum = 0;
+        for (InputQueue queue : queues) { // no stream: every idle task calls this in each round
+            sum += queue.consumedOffset();
+        }
+        return sum;
     }
 }
