@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks;
 
+import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.cli.launch.Between;
 import io.streamwright.cli.launch.Launcher;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -30,6 +32,7 @@ import picocli.CommandLine.Parameters;
                 Prints Markdown tables; progress goes to standard error. docs/benchmarks.md describes the method.
                 """)
 public final class BenchJob extends Job {
+    private static final List<Integer> LEDGER_PARTITIONS = List.of(8, 128, 512);
 
     @Parameters(paramLabel = "WORKLOAD", description = "${COMPLETION-CANDIDATES} (default: all).")
     List<Workload> workloadArguments = new ArrayList<>();
@@ -40,7 +43,7 @@ public final class BenchJob extends Job {
     @Option(names = "--quick", description = "One run of the four main workloads, with ks-tuned as the only peer.")
     boolean quick;
 
-    @Option(names = "--runs", paramLabel = "N", description = "Runs of each engine on each workload (default: 3).")
+    @Option(names = "--runs", paramLabel = "N", description = "Runs of each engine on each workload (default: 3; 1 for partitions alone).")
     @Between(max = 100)
     Optional<Integer> runCount = Optional.empty();
 
@@ -54,9 +57,24 @@ public final class BenchJob extends Job {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "The length of a measurement; warm-up takes twice as long (default: 5).")
+            description = "The length of a measurement; warm-up takes twice as long (default: 5; 10 for partitions alone).")
     @Between(max = 600)
-    int seconds = 5;
+    Optional<Integer> measuredSeconds = Optional.empty();
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            arity = "1..*",
+            description = "The partition counts of the workload partitions (default: 8 128 512).")
+    @Between(max = 1024)
+    List<Integer> partitionCounts = new ArrayList<>();
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Records per second of the workload partitions (default: 2000; 500 from 512 partitions).")
+    @Between(min = 10, max = 100_000)
+    Optional<Integer> rate = Optional.empty();
 
     @Option(names = "--scale", paramLabel = "PERCENT", description = "The size of the inputs (default: 100).")
     @Between(max = 2000)
@@ -96,7 +114,10 @@ public final class BenchJob extends Job {
     @Override
     protected boolean run() throws IOException, InterruptedException {
         Map<Workload, List<Engine>> plan = plan();
-        int runs = runCount.orElse(quick ? 1 : 3);
+        boolean ledgerOnly = plan.keySet().equals(Set.of(Workload.PARTITIONS));
+        int runs = runCount.orElse(quick || ledgerOnly ? 1 : 3);
+        int seconds = measuredSeconds.orElse(ledgerOnly ? 10 : 5);
+        List<Input> ledgerInputs = ledgerInputs(seconds);
         Path parent = data.orElse(console.home().resolve("data")).toAbsolutePath();
         Path directory = Files.createTempDirectory(Files.createDirectories(parent), "bench-");
         console.printLine(
@@ -109,7 +130,7 @@ public final class BenchJob extends Job {
                 seconds,
                 scale);
         try (Testbed testbed = new Testbed(directory, jvmOptions, settings, seconds)) {
-            Suite suite = new Suite(testbed, console, runs, scale);
+            Suite suite = new Suite(testbed, console, runs, scale, ledgerInputs);
             if (plan.values().stream()
                             .flatMap(List::stream)
                             .filter(engine -> !engine.isEmbedded())
@@ -146,6 +167,13 @@ public final class BenchJob extends Job {
             throw new UsageException("none of the engines " + chosen + " runs " + workloads);
         }
         return plan;
+    }
+
+    private List<Input> ledgerInputs(int seconds) {
+        List<Integer> counts = partitionCounts.isEmpty() ? LEDGER_PARTITIONS : partitionCounts;
+        return counts.stream()
+                .map(count -> LedgerRun.input(count, rate.orElse(count < 512 ? 2_000 : 500), seconds))
+                .toList();
     }
 
     private static Engine engine(String name) {

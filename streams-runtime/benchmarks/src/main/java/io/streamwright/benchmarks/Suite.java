@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /** Runs workloads and prints a table for each. A failed trial is reported and gives no figures. Owned by the driver's main thread. */
 final class Suite {
@@ -41,14 +42,16 @@ final class Suite {
     private final Console console;
     private final int runs;
     private final int scalePercent;
+    private final List<Input> ledgerInputs;
     private Results<Throughput> sumAtFourPartitions = new Results<>();
     private boolean allPassed = true;
 
-    Suite(Testbed testbed, Console console, int runs, int scalePercent) {
+    Suite(Testbed testbed, Console console, int runs, int scalePercent, List<Input> ledgerInputs) {
         this.testbed = testbed;
         this.console = console;
         this.runs = runs;
         this.scalePercent = scalePercent;
+        this.ledgerInputs = ledgerInputs;
     }
 
     boolean allPassed() {
@@ -77,6 +80,11 @@ final class Suite {
                         engines.stream().filter(engine -> !engine.isEmbedded()).toList(),
                         100);
                 latency(workload, engines, 10);
+            }
+            case PARTITIONS -> {
+                for (Input ledgerInput : ledgerInputs) {
+                    ledger(engines, ledgerInput);
+                }
             }
             case RECOVERY -> recovery(engines, input);
             case WATERMARKS -> watermarks(engines, input);
@@ -166,6 +174,48 @@ final class Suite {
                 .ratio("p50 vs ks-tuned", Engine.KS_TUNED::equals, Latency::p50Ms)
                 .ratio("p99 vs ks-tuned", Engine.KS_TUNED::equals, Latency::p99Ms)
                 .print(console);
+    }
+
+    private void ledger(List<Engine> engines, Input input) throws IOException, InterruptedException {
+        Results<LedgerCost> results = repeat(
+                engines,
+                Trial.Mode.DRIVEN,
+                engine -> input,
+                Map.of("num.stream.threads", "2"),
+                trial -> LedgerRun.measure(testbed, trial));
+        ToDoubleFunction<LedgerCost> heap = run -> run.footprint().liveHeapMegabytes();
+        ToDoubleFunction<LedgerCost> p50 = run -> run.latency().p50Ms();
+        ToDoubleFunction<LedgerCost> p99 = run -> run.latency().p99Ms();
+        String title = String.format(Locale.ROOT, "partitions: %d, %,d records/s", input.partitions(), input.rate());
+        new Table<>(title, results)
+                .median("start s", "%.1f", LedgerCost::startSeconds)
+                .median("threads", "%.0f", run -> run.footprint().threads())
+                .median("sockets", "%.0f", run -> run.footprint().sockets())
+                .median("live heap MB", "%.0f", heap)
+                .median("commits/s", "%.1f", run -> run.load().commits())
+                .median("requests/s", "%.0f", run -> run.load().allRequests())
+                .median("p50 ms", "%.0f", p50)
+                .median("p99 ms", "%.0f", p99)
+                .spread(p99)
+                .median("app cores", "%.2f", run -> run.load().appCores())
+                .median("broker cores", "%.2f", run -> run.load().brokerCores())
+                .median("late %", "%.1f", LedgerCost::droppedPercent)
+                .ratio("start vs ks", Engine::isKafkaStreams, LedgerCost::startSeconds)
+                .ratio("heap vs ks", Engine::isKafkaStreams, heap)
+                .ratio("p50 vs ks", Engine::isKafkaStreams, p50)
+                .ratio("p99 vs ks", Engine::isKafkaStreams, p99)
+                .print(console);
+        results.runs().forEach((engine, costs) -> costs.forEach(cost -> printDetails(engine, cost)));
+    }
+
+    private void printDetails(Engine engine, LedgerCost cost) {
+        if (!cost.keptUp()) {
+            console.printLine("%nNOT SUSTAINED: %s did not keep up; lower --rate or raise --seconds", engine);
+        }
+        console.err()
+                .println(cost.load().requests().entrySet().stream()
+                        .map(kind -> String.format(Locale.ROOT, "%s %.1f", kind.getKey(), kind.getValue()))
+                        .collect(Collectors.joining(", ", engine + ", requests/s: ", "")));
     }
 
     /** Compares windows behind a repartition with and without watermarks. */

@@ -61,6 +61,16 @@ final class TrialProcess implements AutoCloseable {
         classPath.removeIf(entry -> new File(entry).getName().startsWith(artifact + "-"));
     }
 
+    long pid() {
+        return process.pid();
+    }
+
+    /** Ends a trial of mode {@link Trial.Mode#DRIVEN}. */
+    void requestResult() throws IOException {
+        process.getOutputStream().write('\n');
+        process.getOutputStream().flush();
+    }
+
     <T> T awaitResult(Class<T> type) throws IOException, InterruptedException {
         return awaitResults(type).get(0);
     }
@@ -70,20 +80,28 @@ final class TrialProcess implements AutoCloseable {
         long limitSeconds = trials.stream()
                 .mapToLong(trial -> 90 + 10L * trial.seconds() + trial.input().records() / 100_000)
                 .sum();
-        boolean ended = process.waitFor(limitSeconds, TimeUnit.SECONDS);
-        if (!ended || process.exitValue() != 0) {
-            List<String> log = Files.readAllLines(logFile);
-            throw new IllegalStateException((ended
-                            ? "exit code " + process.exitValue()
-                            : "no result after " + limitSeconds + " s")
-                    + "; the log ends with:\n"
-                    + String.join("\n", log.subList(Math.max(0, log.size() - SHOWN_LOG_LINES), log.size())));
+        if (!process.waitFor(limitSeconds, TimeUnit.SECONDS)) {
+            throw failure("no result after " + limitSeconds + " s");
         }
+        requireNoFailure();
         List<T> results = new ArrayList<>();
         for (Trial trial : trials) {
             results.add(Json.read(Files.readAllBytes(trial.resultFile()), type));
         }
         return results;
+    }
+
+    void requireNoFailure() throws IOException {
+        if (!process.isAlive() && process.exitValue() != 0) {
+            throw failure("exit code " + process.exitValue());
+        }
+    }
+
+    /** Returns an exception that quotes the end of the JVM's log. */
+    IllegalStateException failure(String problem) throws IOException {
+        List<String> log = Files.readAllLines(logFile);
+        return new IllegalStateException(problem + "; the log ends with:\n"
+                + String.join("\n", log.subList(Math.max(0, log.size() - SHOWN_LOG_LINES), log.size())));
     }
 
     @Override

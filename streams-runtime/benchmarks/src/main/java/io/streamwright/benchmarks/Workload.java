@@ -20,6 +20,7 @@ enum Workload {
     TENFOLD_INPUT,
     LATENCY,
     LATENCY_64,
+    PARTITIONS,
     RECOVERY,
     WATERMARKS,
     INSPECTOR;
@@ -41,6 +42,7 @@ enum Workload {
             case JSON -> new Input(Pipeline.JSON, 4 * MILLION, 4, 0);
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
+            case PARTITIONS -> throw new IllegalStateException("the input of the ledger depends on the options");
         };
     }
 
@@ -57,10 +59,11 @@ enum Workload {
                     case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
+                    case PARTITIONS -> Set.of(Engine.KS_DEFAULT);
                     case TENFOLD_INPUT, WATERMARKS, INSPECTOR -> Set.<Engine>of();
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
                 });
-        if (this == TENFOLD_INPUT || this == LATENCY_64 || this == WATERMARKS) {
+        if (this == TENFOLD_INPUT || this == LATENCY_64 || this == PARTITIONS || this == WATERMARKS) {
             engines.remove(Engine.STREAMWRIGHT_EMBEDDED);
         }
         return engines;
@@ -73,7 +76,7 @@ enum Workload {
                 engine != Engine.PLAIN_CLIENTS;
             case LATENCY, LATENCY_64 -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
             case WATERMARKS, INSPECTOR -> engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
-            case RECOVERY -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
+            case PARTITIONS, RECOVERY -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };
     }
 

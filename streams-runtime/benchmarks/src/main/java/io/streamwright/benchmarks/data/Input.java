@@ -3,9 +3,14 @@ package io.streamwright.benchmarks.data;
 /**
  * Identifies a generated input. Trials with equal inputs share their Kafka topics.
  *
- * @param keys the number of keys of a sum; the other pipelines ignore it
+ * @param keys the number of keys of a sum or the ledger; the other pipelines ignore it
+ * @param rate the ledger's records per second; the other pipelines ignore it
  */
-public record Input(Pipeline pipeline, int records, int partitions, int keys) {
+public record Input(Pipeline pipeline, int records, int partitions, int keys, int rate) {
+    public Input(Pipeline pipeline, int records, int partitions, int keys) {
+        this(pipeline, records, partitions, keys, 0);
+    }
+
     public Dataset dataset() {
         return switch (pipeline) {
             case PASS_THROUGH -> new Payloads(records, partitions);
@@ -13,7 +18,13 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys) {
             case SUM, WIDE_SUM -> amounts();
             case JOIN -> new Events(records, partitions);
             case JSON -> new Orders(records, partitions);
+            case LEDGER -> payments();
         };
+    }
+
+    /** Returns the dataset of the ledger. */
+    public Payments payments() {
+        return new Payments(records, keys, rate);
     }
 
     /** Returns the dataset of a sum. */
@@ -22,12 +33,12 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys) {
     }
 
     public Input withRecords(int count) {
-        return new Input(pipeline, count, partitions, keys);
+        return new Input(pipeline, count, partitions, keys, rate);
     }
 
     /** Scales the number of records. The number of keys shrinks only if the records are too few to visit them all. */
     public Input scaled(int percent) {
         int count = records / 100 * percent;
-        return new Input(pipeline, count, partitions, Math.min(keys, count / 2));
+        return new Input(pipeline, count, partitions, Math.min(keys, count / 2), rate);
     }
 }

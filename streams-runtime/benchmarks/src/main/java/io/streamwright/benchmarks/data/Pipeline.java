@@ -1,11 +1,13 @@
 package io.streamwright.benchmarks.data;
 
-/** The computations that every engine implements. */
+/** The computations that the engines implement. */
 public enum Pipeline {
     PASS_THROUGH,
     WORD_COUNT,
     SUM,
     WIDE_SUM,
     JOIN,
-    JSON
+    JSON,
+    /** Not implemented for Flink. */
+    LEDGER
 }

@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks.dsl;
 
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.benchmarks.data.Amounts;
 import io.streamwright.benchmarks.data.Events;
@@ -7,6 +8,7 @@ import io.streamwright.benchmarks.data.Json;
 import io.streamwright.benchmarks.data.Lines;
 import io.streamwright.benchmarks.data.Orders;
 import io.streamwright.benchmarks.data.Payloads;
+import io.streamwright.benchmarks.data.Payments;
 import io.streamwright.benchmarks.trial.EngineSettings;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.benchmarks.trial.TrialMain;
@@ -20,13 +22,17 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
+import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.StreamJoined;
+import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.runtime.StreamsApp;
+import io.streamwright.state.KeyValueStore;
 import java.time.Duration;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 
 /** Builds and starts the topology of a trial. */
 public final class DslApplication {
@@ -46,6 +52,7 @@ public final class DslApplication {
             case WIDE_SUM -> sum(builder, trial, STRING);
             case JOIN -> join(builder, trial);
             case JSON -> json(builder, trial);
+            case LEDGER -> ledger(builder, trial);
         }
         StreamsApp app = new StreamsApp(builder.build(), settings);
         app.setUncaughtExceptionHandler(failure -> {
@@ -120,5 +127,30 @@ public final class DslApplication {
                         Materialized.with(LONG, totals))
                 .toStream((window, sum) -> window.key())
                 .to(trial.outputTopic(), Produced.with(LONG, totals));
+    }
+
+    /** The balances are not cached, so that every payment has a result whose latency can be measured. */
+    private static void ledger(StreamsBuilder builder, Trial trial) {
+        Serde<Payments.Payment> payments = Json.serde(Payments.Payment.class);
+        Serde<Payments.Entry> entries = Json.serde(Payments.Entry.class);
+        KGroupedStream<Long, Payments.Payment> accounts = builder.stream(
+                        trial.inputTopic(), Consumed.with(LONG, payments))
+                .selectKey((id, payment) -> payment.account())
+                .repartition(Repartitioned.with(LONG, payments))
+                .groupByKey(Grouped.with(LONG, payments));
+        accounts.aggregate(
+                        () -> Payments.Entry.NO_BALANCE,
+                        (account, payment, balance) -> balance.add(payment),
+                        Materialized.<Long, Payments.Entry, KeyValueStore<Bytes, byte[]>>with(LONG, entries)
+                                .withCachingDisabled())
+                .toStream()
+                .to(trial.outputTopic(), Produced.with(LONG, entries));
+        accounts.windowedBy(TimeWindows.ofSizeAndGrace(Payments.WINDOW, Payments.GRACE))
+                .aggregate(() -> 0L, (account, payment, total) -> total + payment.cents(), Materialized.with(LONG, LONG))
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                .toStream()
+                .map((key, total) -> KeyValue.pair(
+                        key.key(), new Payments.Entry(Payments.Kind.WINDOW_TOTAL, key.window().start(), total)))
+                .to(trial.outputTopic(), Produced.with(LONG, entries));
     }
 }

@@ -85,6 +85,7 @@ public final class FlinkJob {
             case WIDE_SUM -> job.sum(job.input(STRING, LONG), STRING);
             case JOIN -> job.join();
             case JSON -> job.json();
+            case LEDGER -> throw new IllegalArgumentException("the ledger has no Flink job");
         }
         JobClient client = job.environment.executeAsync(trial.id());
         CompletableFuture<?> ended = client.getJobExecutionResult().whenComplete((result, failure) -> {

@@ -72,6 +72,14 @@ public record Throughput(
         }
     }
 
+    /** Returns the CPU seconds that a process has used, or NaN. */
+    public static double cpuOf(long pid) {
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().totalCpuDuration())
+                .map(cpu -> cpu.toNanos() / 1e9)
+                .orElse(Double.NaN);
+    }
+
     private static double readPeakRss() throws IOException {
         Path status = Path.of("/proc/self/status");
         if (!Files.exists(status)) {
@@ -92,13 +100,6 @@ public record Throughput(
                     cpuOf(ProcessHandle.current().pid()),
                     trial.engine().isEmbedded() ? Double.NaN : cpuOf(trial.brokerPid()),
                     ManagementFactory.getCompilationMXBean().getTotalCompilationTime() / 1e3);
-        }
-
-        private static double cpuOf(long pid) {
-            return ProcessHandle.of(pid)
-                    .flatMap(process -> process.info().totalCpuDuration())
-                    .map(cpu -> cpu.toNanos() / 1e9)
-                    .orElse(Double.NaN);
         }
     }
 }

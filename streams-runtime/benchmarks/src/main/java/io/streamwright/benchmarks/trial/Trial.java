@@ -64,11 +64,13 @@ public record Trial(
         INSPECTED,
         /** Feeds the input at a fixed rate and measures when its results become visible. */
         LATENCY,
+        /** Runs until the driver, which feeds and reads, asks for the {@link Footprint}. */
+        DRIVEN,
         /** Runs until killed; user code throws once, shortly after the state is full. The driver feeds and measures. */
         RECOVERY;
 
         public boolean hasBacklog() {
-            return this != LATENCY && this != RECOVERY;
+            return this != LATENCY && this != DRIVEN && this != RECOVERY;
         }
     }
 }

@@ -3,10 +3,10 @@ package io.streamwright.benchmarks.trial;
 import io.streamwright.benchmarks.data.Json;
 import io.streamwright.benchmarks.data.Probe;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
 
 /** The main class of the measured JVM. Each argument is a file with a {@link Trial} as JSON, and they run in order. */
 public final class TrialMain {
@@ -17,7 +17,8 @@ public final class TrialMain {
 
     public static void main(String[] args) throws Exception {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fail(failure));
-        Thread watchdog = new Thread(TrialMain::haltWithDriver, "watchdog");
+        Semaphore requests = new Semaphore(0);
+        Thread watchdog = new Thread(() -> followDriver(requests), "watchdog");
         watchdog.start();
         for (String file : args) {
             Trial trial = Json.read(Files.readAllBytes(Path.of(file)), Trial.class);
@@ -29,6 +30,7 @@ public final class TrialMain {
             Object result = switch (trial.mode()) {
                 case LATENCY -> Latency.measure(trial);
                 case INSPECTED -> PageCost.measure(trial);
+                case DRIVEN -> Footprint.measure(trial, requests);
                 default -> Throughput.measure(trial);
             };
             Files.write(trial.resultFile(), Json.write(result));
@@ -42,10 +44,12 @@ public final class TrialMain {
         Runtime.getRuntime().halt(1);
     }
 
-    /** Standard input closes when the driver ends, even if it is killed. */
-    private static void haltWithDriver() {
+    /** Each byte on standard input requests a result. The input closes when the driver ends, even if it is killed. */
+    private static void followDriver(Semaphore requests) {
         try {
-            System.in.transferTo(OutputStream.nullOutputStream());
+            while (System.in.read() >= 0) {
+                requests.release();
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

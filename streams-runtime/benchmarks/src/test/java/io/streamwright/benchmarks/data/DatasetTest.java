@@ -21,20 +21,20 @@ final class DatasetTest {
     private static final int PARTITIONS = 4;
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEDGER")
     void exactlyOnce_isAccepted(Pipeline pipeline) {
         assertThat(dataset(pipeline).check(process(pipeline, 1)))
                 .isEqualTo(dataset(pipeline).steps());
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEDGER")
     void lostRecord_isRefused(Pipeline pipeline) {
         assertThatThrownBy(() -> dataset(pipeline).check(process(pipeline, 0))).isInstanceOf(VerifyException.class);
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEDGER")
     void repeatedRecord_isRefused(Pipeline pipeline) {
         assertThatThrownBy(() -> dataset(pipeline).check(process(pipeline, 2))).isInstanceOf(VerifyException.class);
     }
@@ -91,6 +91,7 @@ final class DatasetTest {
                             .filter(match -> Math.abs(match.timeMs - row.timeMs) <= Events.WINDOW.toMillis())
                             .map(match -> Events.join(Longs.fromByteArray(row.value), Longs.fromByteArray(match.value)))
                             .forEach(pair -> emit(row.key, Longs.toByteArray(pair)));
+                case LEDGER -> throw new IllegalArgumentException("PaymentsTest has the model of the ledger");
                 case JSON -> {
                     Orders.Order order = Json.read(row.value, Orders.Order.class);
                     Orders.Sale sale = order.soldTo(Json.read(matches.get(0).value, Orders.Customer.class));
