@@ -1,5 +1,7 @@
 package io.streamwright.log;
 
+import java.util.Optional;
+
 /** A membership in a consumer group, used to fence offset commits (KIP-447). Thread-safe. */
 public interface GroupMembership extends AutoCloseable {
 
@@ -13,6 +15,19 @@ public interface GroupMembership extends AutoCloseable {
     int generation();
 
     /**
+     * Returns the generation since which this member has taken part in every rebalance. While it stays the same, no
+     * other member has been given this member's work. It changes before {@link #generation} does.
+     */
+    default int memberSince() {
+        return 0; // a sole member is fenced for good by a later one
+    }
+
+    /** Returns the identity that a static member keeps across restarts (KIP-345); empty for a dynamic member. */
+    default Optional<String> instanceId() {
+        return Optional.empty();
+    }
+
+    /**
      * Requests a rebalance of the group. It runs asynchronously on Kafka, and within this call on the embedded log,
      * whose groups have one member. Has no effect after the member has left.
      */
@@ -22,12 +37,11 @@ public interface GroupMembership extends AutoCloseable {
 
     /**
      * Confirms that this member is still in the group. Call it before initializing a producer for a task's
-     * transactional id again, so that an expelled member cannot fence the instance that now runs the task. Returns
-     * normally if the member has an assignment from a generation after {@code usedGeneration}; otherwise requests a
-     * rebalance.
+     * transactional id again, so that an expelled member cannot fence the instance that now runs the task. May
+     * block.
      *
-     * @param usedGeneration the generation in which the caller was assigned the transactional id
-     * @throws org.apache.kafka.common.errors.TimeoutException if the rebalance has not completed yet; retry
+     * @param usedGeneration the generation in which the caller last used the transactional id
+     * @throws org.apache.kafka.common.errors.TimeoutException if the group has not confirmed the member; retry
      */
     default void confirm(int usedGeneration) {
         // a sole member has no other owner to fence: a later member would have fenced this one

@@ -1,6 +1,7 @@
 package io.streamwright.testing;
 
 import io.streamwright.log.GroupMembership;
+import java.util.Optional;
 
 /** Injects faults into the calls that end a group membership. */
 record FaultyMembership(GroupMembership membership, Faults faults) implements GroupMembership {
@@ -18,6 +19,16 @@ record FaultyMembership(GroupMembership membership, Faults faults) implements Gr
     @Override
     public int generation() {
         return membership.generation();
+    }
+
+    @Override
+    public int memberSince() {
+        return membership.memberSince();
+    }
+
+    @Override
+    public Optional<String> instanceId() {
+        return membership.instanceId();
     }
 
     @Override

@@ -11,10 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -37,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * A consumer group membership, held by a consumer that reads no records. A dedicated thread polls it and runs the
  * rebalance callbacks, independently of task processing.
  *
- * <p>After a session timeout the member rejoins under a new member id, and commits under the old id are rejected. Tasks
- * that were reassigned meanwhile are also fenced by their transactional ids.
+ * <p>After a session timeout the member rejoins under a new member id, and commits under the old id are rejected. Its
+ * earlier tasks must not commit under the new id: see {@link #memberSince}.
  *
  * <p>Thread-safe: only the dedicated thread polls the consumer, and shared fields are volatile.
  */
@@ -272,6 +275,16 @@ final class KafkaMembership implements GroupMembership {
     }
 
     @Override
+    public int memberSince() {
+        return rebalances.memberSince();
+    }
+
+    @Override
+    public Optional<String> instanceId() {
+        return rebalances.place().groupInstanceId();
+    }
+
+    @Override
     public void requestRound() {
         rebalances.want();
         consumer.wakeup();
@@ -283,13 +296,14 @@ final class KafkaMembership implements GroupMembership {
             throw new CommitFailedException("this instance is not a member of group " + groupId()
                     + " any more: its tasks may have been reassigned");
         }
-        if (generation() <= usedGeneration) {
-            if (!rebalances.isRebalanceWanted()) {
-                requestRound();
-            }
-            throw new TimeoutException("group " + groupId()
-                    + " has not confirmed yet that this member is in it after generation " + usedGeneration
-                    + ": try again");
+        // The member's own view may be stale after a pause, so the coordinator is asked.
+        String memberId = memberId();
+        var limit = new DescribeConsumerGroupsOptions().timeoutMs((int) REBALANCE_LIMIT.toMillis());
+        ConsumerGroupDescription group = KafkaFailures.await(
+                admin.describeConsumerGroups(Set.of(groupId()), limit).describedGroups(), groupId());
+        if (group.members().stream().noneMatch(member -> member.consumerId().equals(memberId))) {
+            throw new TimeoutException("group " + groupId() + " does not list member " + memberId
+                    + ", which has yet to rejoin: try again");
         }
     }
 

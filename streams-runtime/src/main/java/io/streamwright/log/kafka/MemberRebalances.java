@@ -39,6 +39,11 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
     /** Completes when the current or next rebalance ends. */
     private volatile CompletableFuture<ConsumerGroupMetadata> next = new CompletableFuture<>();
 
+    private volatile int memberSince;
+
+    /** How often this member has sent its metadata since its last assignment. */
+    private int joinAttempts;
+
     private @Nullable RuntimeException refusal;
 
     MemberRebalances(String protocol, GroupParticipant participant) {
@@ -108,6 +113,7 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
         int now = wanted.get();
         byte[] introduction = participant.introduce();
         covered = now;
+        joinAttempts++;
         return introduction;
     }
 
@@ -124,10 +130,11 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
     @Override
     public void assigned(ConsumerGroupMetadata newPlace, byte[] part) {
         ConsumerGroupMetadata last = place;
-        if (last != null && !last.memberId().equals(newPlace.memberId())) {
-            // The member was expelled and has rejoined under a new id.
+        if (last != null && hasMissedRebalance(last, newPlace)) {
             participant.lost();
+            memberSince = newPlace.generationId();
         }
+        joinAttempts = 0;
         place = newPlace;
         CompletableFuture<ConsumerGroupMetadata> ended = next;
         next = new CompletableFuture<>();
@@ -139,6 +146,20 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
         } catch (RuntimeException failure) {
             refusal = failure; // deferred, because the consumer would wrap it
         }
+    }
+
+    /**
+     * Returns whether the group has rebalanced without this member. Either it was expelled and has rejoined under a new
+     * id, or it is static and was absent, so that the leader saw its outdated metadata.
+     */
+    private boolean hasMissedRebalance(ConsumerGroupMetadata last, ConsumerGroupMetadata current) {
+        return !last.memberId().equals(current.memberId())
+                || current.generationId() - last.generationId() > Math.max(1, joinAttempts);
+    }
+
+    /** See {@link io.streamwright.log.GroupMembership#memberSince}. */
+    int memberSince() {
+        return memberSince;
     }
 
     /**

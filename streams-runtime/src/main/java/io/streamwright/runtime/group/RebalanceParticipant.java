@@ -117,6 +117,8 @@ public final class RebalanceParticipant implements GroupParticipant {
     public synchronized byte[] introduce() {
         nextRebalanceNanos = OptionalLong.empty();
         caughtUp = false;
+        // The leader may give away every task that is not reported as held, so none may start from now on.
+        pending = null;
         Set<TaskId> held = holder == null ? Set.of() : holder.held();
         Set<TaskId> present = holder == null ? Set.of() : holder.present();
         Instance current = holder == null ? instance : instance.with(holder.targetWorkers());
