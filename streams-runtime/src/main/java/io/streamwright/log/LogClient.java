@@ -4,6 +4,7 @@ import io.streamwright.ClientInstanceIds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
@@ -35,6 +36,11 @@ public interface LogClient extends AutoCloseable {
      *     maximum
      */
     TransactionalWriter openWriter(WriterOptions options);
+
+    /** Returns the means to commit many tasks in one transaction; empty if each task must have a writer of its own. */
+    default Optional<GroupCommitSupport> groupCommit() {
+        return Optional.empty();
+    }
 
     /**
      * Joins a group as a new member. This starts a new generation, and offset commits from older ones are rejected.

@@ -31,7 +31,7 @@ public final class LogErrors {
      * Returns whether the producer's id or epoch is no longer valid. Older clients have no common superclass for these
      * errors.
      */
-    static boolean isFenced(Throwable error) {
+    public static boolean isFenced(Throwable error) {
         return error instanceof ProducerFencedException
                 || error instanceof InvalidProducerEpochException
                 || error instanceof InvalidPidMappingException;

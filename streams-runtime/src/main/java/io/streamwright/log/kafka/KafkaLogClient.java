@@ -4,6 +4,7 @@ import io.streamwright.ClassLoading;
 import io.streamwright.ClientInstanceIds;
 import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.KafkaClientSupplier;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.InstanceIds;
@@ -26,6 +27,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,6 +45,8 @@ import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A client of Apache Kafka: one admin client, and a consumer or producer for each reader, writer and member.
@@ -50,6 +54,9 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  * <p>Thread-safe.
  */
 final class KafkaLogClient implements LogClient {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaLogClient.class);
+    private static final long PRODUCER_CLOSE_LIMIT_MS = 5_000;
+
     private final KafkaLogSettings settings;
     private final Clock clock;
     private final KafkaClientSupplier clients;
@@ -152,6 +159,20 @@ final class KafkaLogClient implements LogClient {
 
     @Override
     public TransactionalWriter openWriter(WriterOptions options) {
+        return openWriter(options, newRecordChecks());
+    }
+
+    @Override
+    public Optional<GroupCommitSupport> groupCommit() {
+        return Optional.of(
+                new KafkaGroupCommit(admin, AclFailures.of(settings.admin()), newRecordChecks(), this::openWriter));
+    }
+
+    private RecordChecks newRecordChecks() {
+        return new RecordChecks(RecordLimits.of(limits, settings.configuredProducer()), clock);
+    }
+
+    private KafkaWriter openWriter(WriterOptions options, RecordChecks checks) {
         checkOpen();
         OptionalInt partitions = limits.partitionsOf(options.load());
         ends.completeLastAbort(options);
@@ -171,14 +192,14 @@ final class KafkaLogClient implements LogClient {
                 producer,
                 acls,
                 options,
-                RecordLimits.of(limits, config),
+                checks,
                 new SendWindow(settings.sendWindowBytes(sizing), KafkaLogSettings.maxBlockMs(config)),
                 new OffsetLimits(topics.settings()),
                 blockingCalls,
                 ends,
                 clock);
         ProducerThread.watch(String.valueOf(config.get(ProducerConfig.CLIENT_ID_CONFIG)), writer::producerDied);
-        writers.removeIf(KafkaWriter::isClosed); // every reopening of a transactional id adds a writer
+        writers.removeIf(old -> old.awaitClosed(Duration.ZERO)); // every reopening of a transactional id adds a writer
         writers.add(writer);
         return writer;
     }
@@ -252,7 +273,17 @@ final class KafkaLogClient implements LogClient {
         writers.forEach(writer -> steps.add(writer::close));
         steps.add(blockingCalls::close);
         steps.add(ends::close);
+        steps.add(this::awaitProducersClosed);
         steps.add(() -> admin.close(Duration.ZERO));
         LastSteps.take(steps);
+    }
+
+    private void awaitProducersClosed() {
+        long endMs = clock.monotonicMs() + PRODUCER_CLOSE_LIMIT_MS;
+        for (KafkaWriter writer : writers) {
+            if (!writer.awaitClosed(Duration.ofMillis(endMs - clock.monotonicMs()))) {
+                LOG.warn("the producer of {} is still waiting for a broker, and ends later", writer.transactionalId());
+            }
+        }
     }
 }

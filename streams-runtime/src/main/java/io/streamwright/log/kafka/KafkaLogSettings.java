@@ -121,6 +121,11 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         return settings;
     }
 
+    /** Returns the producer settings as the application has configured them. */
+    Map<String, Object> configuredProducer() {
+        return clients().producer(clientName());
+    }
+
     private static void sizeBuffers(Map<String, Object> producer, ProducerSizing sizing) {
         long bufferBytes = number(producer, ProducerConfig.BUFFER_MEMORY_CONFIG, sizing.shareBytes());
         int defaultBatchBytes = Math.min(sizing.batchBytes(bufferBytes), maxRequestBytes(producer));
@@ -140,7 +145,7 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
      * buffer.memory} bounds them.
      */
     long sendWindowBytes(ProducerSizing sizing) {
-        Map<String, Object> configured = clients().producer(clientName());
+        Map<String, Object> configured = configuredProducer();
         boolean bufferIsTheBound = configured.containsKey(ProducerConfig.BUFFER_MEMORY_CONFIG)
                 || sizing.shareBytes() >= maxRequestBytes(configured);
         return bufferIsTheBound ? SendWindow.UNLIMITED : sizing.shareBytes();

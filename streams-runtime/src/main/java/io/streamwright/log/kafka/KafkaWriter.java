@@ -1,11 +1,12 @@
 package io.streamwright.log.kafka;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.log.BatchRejectedException;
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.RecordRejectedException;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.WriterCallOrder;
 import io.streamwright.log.kafka.access.AclFailures;
@@ -16,7 +17,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CommitFailedException;
@@ -39,6 +42,8 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes transactions with a dedicated producer.
@@ -51,10 +56,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each transaction is confined to one thread; another thread may begin the next.
  */
-final class KafkaWriter implements TransactionalWriter {
+final class KafkaWriter implements GroupCommitSupport.Writer {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaWriter.class);
+
     private final Producer<byte[], byte[]> producer;
     private final AclFailures acls;
-    private final RecordLimits limits;
+    private final RecordChecks checks;
     private final RecordValidation validation;
     private final SendWindow window;
     private final OffsetLimits offsetLimits;
@@ -64,9 +71,10 @@ final class KafkaWriter implements TransactionalWriter {
     private final Clock clock;
     private final String transactionalId;
     private final WriterCallOrder<OpenTransaction> order;
+    private final CountDownLatch producerClosed = new CountDownLatch(1);
 
     // Volatile: the owner and the producer's dying thread each set one and then read the other, so one sees both.
-    private volatile @Nullable CompletableFuture<?> lastEnd;
+    private volatile @Nullable CompletableFuture<?> lastReply;
     private volatile @Nullable KafkaException death;
 
     /**
@@ -81,7 +89,7 @@ final class KafkaWriter implements TransactionalWriter {
             Producer<byte[], byte[]> producer,
             AclFailures acls,
             WriterOptions options,
-            RecordLimits limits,
+            RecordChecks checks,
             SendWindow window,
             OffsetLimits offsetLimits,
             Executor blockingCalls,
@@ -90,8 +98,8 @@ final class KafkaWriter implements TransactionalWriter {
         this.producer = producer;
         this.acls = acls;
         this.transactionalId = options.transactionalId();
-        this.limits = limits;
-        this.validation = new RecordValidation(limits, clock);
+        this.checks = checks;
+        this.validation = new RecordValidation(checks);
         this.window = window;
         this.offsetLimits = offsetLimits;
         this.blockingCalls = blockingCalls;
@@ -135,17 +143,17 @@ final class KafkaWriter implements TransactionalWriter {
             byte @Nullable [] value,
             Header[] headers) {
         OpenTransaction open = writable();
-        if (timestamp < 0) {
-            throw new IllegalArgumentException(
-                    "negative timestamp " + timestamp + " of a record for partition " + partition);
+        OpenTransaction.Destination destination;
+        long bytes;
+        try {
+            destination = destination(open, partition);
+            bytes = destination.check().checkedSize(timestamp, key, value, headers);
+        } catch (UnknownTopicOrPartitionException | RecordTooLargeException | RecordRejectedException notSent) {
+            throw notSent;
+        } catch (KafkaException lookupFailure) {
+            open.fail(lookupFailure);
+            throw lookupFailure;
         }
-        OpenTransaction.Destination destination = open.destination(partition);
-        if (destination == null) {
-            destination = open.addDestination(
-                    partition, limits.lookUp(open, partition), failure -> refused(open, partition, failure));
-        }
-        long bytes = limits.checkedSize(destination.limit(), partition, key, value, headers);
-        validation.checkRules(open, partition, destination.limit().rules(), key, timestamp);
         try {
             start(open);
             ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(
@@ -155,13 +163,23 @@ final class KafkaWriter implements TransactionalWriter {
                     key,
                     value,
                     headers.length == 0 ? null : Arrays.asList(headers));
-            window.sent(bytes, validation.send(producer, record, destination));
-        } catch (RecordRejectedException notSent) {
-            throw notSent;
+            destination.countSent();
+            window.sent(
+                    bytes,
+                    destination.check().fingerprints()
+                            ? validation.send(producer, record, destination)
+                            : producer.send(record, destination));
         } catch (RuntimeException failure) {
             refused(open, partition, failure);
         }
         requireWritable(open);
+    }
+
+    private OpenTransaction.Destination destination(OpenTransaction open, TopicPartition partition) {
+        OpenTransaction.Destination known = open.destination(partition);
+        return known != null
+                ? known
+                : open.addDestination(partition, checks.of(partition), failure -> refused(open, partition, failure));
     }
 
     private void refused(OpenTransaction open, TopicPartition partition, Exception failure) {
@@ -177,7 +195,7 @@ final class KafkaWriter implements TransactionalWriter {
             return;
         }
         if (mayComeFromTheTopic(failure)) {
-            limits.forget(partition.topic());
+            checks.forget(partition.topic());
         }
         RuntimeException reason =
                 KafkaFailures.ofRecords("a batch of " + transactionalId + " for partition " + partition, failure);
@@ -300,6 +318,28 @@ final class KafkaWriter implements TransactionalWriter {
     }
 
     @Override
+    public CompletableFuture<?> flush() {
+        OpenTransaction open = writable();
+        CompletableFuture<?> flushed = open.calls()
+                .thenRunAsync(
+                        () -> {
+                            if (open.failure() == null) {
+                                producer.flush();
+                            }
+                        },
+                        blockingCalls);
+        open.calls(flushed);
+        CompletableFuture<?> reply = flushed.thenRun(() -> throwFailureOf(open));
+        awaitProducer(reply);
+        return reply;
+    }
+
+    @Override
+    public Map<TopicPartition, Long> unacknowledged() {
+        return order.current().unacknowledged();
+    }
+
+    @Override
     public CompletableFuture<CommitResult> commit() {
         OpenTransaction open = order.current();
         failIfTooOld(open);
@@ -366,8 +406,7 @@ final class KafkaWriter implements TransactionalWriter {
             OpenTransaction open, boolean isCommit, Supplier<T> call) {
         CompletableFuture<T> reply = new CompletableFuture<>();
         CompletableFuture<T> ended = order.end(isCommit, reply, result -> result);
-        lastEnd = reply;
-        failLastEndIfDead();
+        awaitProducer(reply);
         Runnable request = () -> {
             try {
                 reply.complete(call.get());
@@ -383,14 +422,19 @@ final class KafkaWriter implements TransactionalWriter {
         return ended;
     }
 
-    /** Fails the pending commit or abort, and all later ones, because the producer cannot respond. Thread-safe. */
-    void producerDied(KafkaException cause) {
-        death = cause;
-        failLastEndIfDead();
+    private void awaitProducer(CompletableFuture<?> reply) {
+        lastReply = reply;
+        failLastReplyIfDead();
     }
 
-    private void failLastEndIfDead() {
-        CompletableFuture<?> reply = lastEnd;
+    /** Fails the pending flush, commit or abort, and all later ones, because the producer cannot respond. Thread-safe. */
+    void producerDied(KafkaException cause) {
+        death = cause;
+        failLastReplyIfDead();
+    }
+
+    private void failLastReplyIfDead() {
+        CompletableFuture<?> reply = lastReply;
         KafkaException cause = death;
         if (reply != null && cause != null) {
             reply.completeExceptionally(cause);
@@ -401,7 +445,27 @@ final class KafkaWriter implements TransactionalWriter {
     public void close() {
         if (!order.isClosed()) {
             order.close();
-            producer.close(Duration.ZERO);
+            // The producer waits for its I/O thread, which may be waiting for a frozen broker.
+            try {
+                blockingCalls.execute(this::closeProducer);
+            } catch (RejectedExecutionException logIsClosed) {
+                closeProducer();
+            }
         }
+    }
+
+    private void closeProducer() {
+        try {
+            producer.close(Duration.ZERO);
+        } catch (RuntimeException failure) {
+            LOG.warn("the producer of {} could not be closed", transactionalId, failure);
+        } finally {
+            producerClosed.countDown();
+        }
+    }
+
+    /** Waits until the producer of a closed writer has ended its thread, and returns whether it has. Thread-safe. */
+    boolean awaitClosed(Duration limit) {
+        return Uninterruptibles.awaitUninterruptibly(producerClosed, limit);
     }
 }

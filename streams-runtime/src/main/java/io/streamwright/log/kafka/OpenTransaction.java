@@ -1,6 +1,7 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.kafka.RecordChecks.PartitionCheck;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -50,8 +51,8 @@ final class OpenTransaction {
         return destinations.get(partition);
     }
 
-    Destination addDestination(TopicPartition partition, TopicLimits.Limit limit, Consumer<Exception> onFailure) {
-        Destination destination = new Destination(limit, onFailure);
+    Destination addDestination(TopicPartition partition, PartitionCheck check, Consumer<Exception> onFailure) {
+        Destination destination = new Destination(check, onFailure);
         destinations.put(partition, destination);
         return destination;
     }
@@ -103,12 +104,24 @@ final class OpenTransaction {
         return new CommitResult(nextOffsets);
     }
 
+    /** Returns the number of records that await an acknowledgement, for each partition that has any. */
+    Map<TopicPartition, Long> unacknowledged() {
+        Map<TopicPartition, Long> counts = new HashMap<>();
+        destinations.forEach((partition, destination) -> {
+            long count = destination.sent - destination.acknowledged.get();
+            if (count > 0) {
+                counts.put(partition, count);
+            }
+        });
+        return counts;
+    }
+
     /**
      * The producer callback shared by all of a transaction's records for one partition. It holds the topic's record
      * limits and tracks the last written offset.
      */
     static final class Destination implements Callback {
-        private final TopicLimits.Limit limit;
+        private final PartitionCheck check;
         private final Consumer<Exception> onFailure;
 
         /**
@@ -117,19 +130,29 @@ final class OpenTransaction {
          */
         private final AtomicLong nextOffset = new AtomicLong(-1);
 
-        private Destination(TopicLimits.Limit limit, Consumer<Exception> onFailure) {
-            this.limit = limit;
+        /** Written only by the producer's I/O thread. */
+        private final AtomicLong acknowledged = new AtomicLong();
+
+        private long sent;
+
+        private Destination(PartitionCheck check, Consumer<Exception> onFailure) {
+            this.check = check;
             this.onFailure = onFailure;
         }
 
-        TopicLimits.Limit limit() {
-            return limit;
+        PartitionCheck check() {
+            return check;
+        }
+
+        void countSent() {
+            sent++;
         }
 
         @Override
         public void onCompletion(RecordMetadata written, @Nullable Exception failure) {
             if (failure == null) {
                 nextOffset.setRelease(Math.max(nextOffset.getPlain(), written.offset() + 1));
+                acknowledged.setRelease(acknowledged.getPlain() + 1);
             } else {
                 onFailure.accept(failure);
             }

@@ -21,20 +21,17 @@ record RecordLimits(TopicLimits topics, int maxRequestBytes, boolean compresses)
     }
 
     /**
-     * Returns the size, key and timestamp limits of a partition's topic. A failed lookup also fails the transaction
-     * {@code open}, unless the partition does not exist.
+     * Returns the size, key and timestamp limits of a partition's topic.
      *
      * @throws UnknownTopicOrPartitionException if the partition does not exist
      */
-    TopicLimits.Limit lookUp(OpenTransaction open, TopicPartition partition) {
+    TopicLimits.Limit lookUp(TopicPartition partition) {
         try {
             return topics.of(partition);
         } catch (UnknownTopicOrPartitionException unknown) {
             throw unknown;
         } catch (RuntimeException failure) {
-            RuntimeException reason = KafkaFailures.ofRecords("a record for partition " + partition, failure);
-            open.fail(reason);
-            throw reason;
+            throw KafkaFailures.ofRecords("a record for partition " + partition, failure);
         }
     }
 

@@ -3,14 +3,9 @@ package io.streamwright.log.embedded.socket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.ChunkSpool;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -26,11 +21,9 @@ public final class RecordSpool implements AutoCloseable {
     private static final int MAX_RECORD_BYTES = Request.MAX_BYTES - 2 * CHUNK_BYTES;
     private static final long MEMORY_BYTES = 16 << 20;
 
-    private final List<byte[]> inMemory = new ArrayList<>();
-    private final List<Integer> overflowLengths = new ArrayList<>();
+    private final ChunkSpool chunks = new ChunkSpool();
     private Encoder chunk = new Encoder();
     private long sizeBytes;
-    private @Nullable FileChannel overflow;
 
     /**
      * Adds a record.
@@ -64,19 +57,10 @@ public final class RecordSpool implements AutoCloseable {
     }
 
     private void store(byte[] bytes) throws IOException {
-        if (sizeBytes < MEMORY_BYTES) {
-            inMemory.add(bytes);
-        } else {
-            if (overflow == null) {
-                overflow = FileChannel.open(
-                        Files.createTempFile("streamwright-transaction", null),
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DELETE_ON_CLOSE);
-            }
-            Channels.newOutputStream(overflow).write(bytes);
-            overflowLengths.add(bytes.length);
+        if (sizeBytes >= MEMORY_BYTES) {
+            chunks.overflowInto(Path.of(System.getProperty("java.io.tmpdir")));
         }
+        chunks.add(bytes);
         sizeBytes += bytes.length;
     }
 
@@ -89,13 +73,7 @@ public final class RecordSpool implements AutoCloseable {
      * repeated, but no record may be added afterwards.
      */
     public void forEachChunk(Consumer<byte[]> consumer) throws IOException {
-        inMemory.forEach(consumer);
-        if (overflow != null) {
-            InputStream in = Channels.newInputStream(overflow.position(0));
-            for (int length : overflowLengths) {
-                consumer.accept(in.readNBytes(length));
-            }
-        }
+        chunks.forEach(consumer);
         consumer.accept(chunk.toBytes());
     }
 
@@ -114,8 +92,6 @@ public final class RecordSpool implements AutoCloseable {
 
     @Override
     public void close() {
-        if (overflow != null) {
-            FrameChannel.closeOrWarn(overflow);
-        }
+        chunks.close();
     }
 }

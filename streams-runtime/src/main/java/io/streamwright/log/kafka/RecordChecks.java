@@ -1,0 +1,176 @@
+package io.streamwright.log.kafka;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.log.RecordRejectedException;
+import io.streamwright.loop.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rejects invalid records before they reach a producer, where each would abort the transaction.
+ *
+ * <p>Most are recognized by their size or their topic's {@link RecordRules}. The settings may be unreadable, though,
+ * and a broker may validate more. For a while after a broker has rejected a batch, the hashes of records that fail are
+ * therefore remembered; {@link RecordValidation} finds the invalid ones among them.
+ *
+ * <p>Thread-safe: a race at worst repeats a lookup or an attempt.
+ */
+final class RecordChecks {
+    /**
+     * Cached topic settings older than this are reloaded before a record is rejected, since they may have been
+     * corrected.
+     */
+    private static final long MAX_SETTINGS_AGE_MS = 1_000;
+
+    private static final long FINGERPRINTING_MS = Duration.ofMinutes(5).toMillis();
+    private static final long REJECTION_VALID_MS = Duration.ofMinutes(1).toMillis();
+    private static final int MAX_REJECTIONS = 20_000;
+
+    private final RecordLimits limits;
+    private final Clock clock;
+    private final Map<String, Long> settingsReadAtMs = new ConcurrentHashMap<>();
+    private final Map<String, Long> fingerprintUntilMs = new ConcurrentHashMap<>();
+    private final Cache<HashCode, Rejection> rejections = CacheBuilder.newBuilder()
+            .maximumSize(MAX_REJECTIONS)
+            .expireAfterWrite(Duration.ofMillis(FINGERPRINTING_MS))
+            .build();
+
+    RecordChecks(RecordLimits limits, Clock clock) {
+        this.limits = limits;
+        this.clock = clock;
+    }
+
+    /**
+     * Returns the check for one transaction's records in a partition.
+     *
+     * @throws UnknownTopicOrPartitionException if the partition does not exist
+     */
+    PartitionCheck of(TopicPartition partition) {
+        return new PartitionCheck(partition);
+    }
+
+    /** Makes the next transaction reload the topic's settings. */
+    void forget(String topic) {
+        limits.forget(topic);
+    }
+
+    /** Starts remembering the failed records of a topic. */
+    void batchRejected(String topic) {
+        limits.forget(topic);
+        fingerprintUntilMs.put(topic, clock.nowMs() + FINGERPRINTING_MS);
+    }
+
+    /** Returns whether an identical record has failed, and may be invalid. */
+    boolean isSuspect(HashCode fingerprint) {
+        return rejections.getIfPresent(fingerprint) != null;
+    }
+
+    /**
+     * Remembers that a record failed as invalid.
+     *
+     * @param alone whether it had a batch of its own, which proves that it is the invalid one
+     */
+    void rejected(HashCode fingerprint, KafkaException reason, boolean alone) {
+        rejections.put(fingerprint, new Rejection(reason, alone, clock.nowMs()));
+    }
+
+    void accepted(HashCode fingerprint) {
+        rejections.invalidate(fingerprint);
+    }
+
+    /**
+     * Hashes a record to recognize it when the transaction is retried. Omits the partition, which varies between
+     * attempts for a record without a key.
+     */
+    static HashCode fingerprint(
+            String topic, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
+        Hasher hasher = Hashing.murmur3_128().newHasher();
+        hasher.putUnencodedChars(topic).putLong(timestamp);
+        put(hasher, key);
+        put(hasher, value);
+        for (Header header : headers) {
+            put(hasher.putUnencodedChars(header.key()), header.value());
+        }
+        return hasher.hash();
+    }
+
+    private static void put(Hasher hasher, byte @Nullable [] bytes) {
+        if (bytes == null) {
+            hasher.putInt(-1);
+        } else {
+            hasher.putInt(bytes.length).putBytes(bytes);
+        }
+    }
+
+    /** Checks one transaction's records for a partition, against the limits at the time of its first. */
+    final class PartitionCheck implements GroupCommitSupport.RecordCheck {
+        private final TopicPartition partition;
+        private final TopicLimits.Limit limit;
+
+        /** The wall clock at the first record, which saves reading it for each. */
+        private final long startMs = clock.nowMs();
+
+        private final boolean fingerprints;
+
+        private PartitionCheck(TopicPartition partition) {
+            this.partition = partition;
+            this.limit = limits.lookUp(partition);
+            this.fingerprints = startMs < fingerprintUntilMs.getOrDefault(partition.topic(), Long.MIN_VALUE);
+        }
+
+        /** Returns whether a broker has lately rejected a batch of the topic. */
+        boolean fingerprints() {
+            return fingerprints;
+        }
+
+        @Override
+        public void check(long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
+            long unused = checkedSize(timestamp, key, value, headers);
+        }
+
+        /** Checks a record, and returns an upper bound for the bytes that it adds to a batch. */
+        long checkedSize(long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
+            if (timestamp < 0) {
+                throw new IllegalArgumentException(
+                        "negative timestamp " + timestamp + " of a record for partition " + partition);
+            }
+            long bytes = limits.checkedSize(limit, partition, key, value, headers);
+            if (!limit.rules().accepts(key, timestamp, startMs)) {
+                checkCurrentRules(key, timestamp);
+            }
+            if (fingerprints) {
+                Rejection earlier =
+                        rejections.getIfPresent(fingerprint(partition.topic(), timestamp, key, value, headers));
+                if (earlier != null && earlier.alone() && startMs - earlier.atMs() < REJECTION_VALID_MS) {
+                    throw new RecordRejectedException(earlier.reason());
+                }
+            }
+            return bytes;
+        }
+
+        private void checkCurrentRules(byte @Nullable [] key, long timestamp) {
+            String topic = partition.topic();
+            long nowMs = clock.nowMs();
+            if (Math.abs(nowMs - settingsReadAtMs.getOrDefault(topic, 0L)) > MAX_SETTINGS_AGE_MS) {
+                limits.forget(topic);
+                settingsReadAtMs.put(topic, nowMs);
+            }
+            RecordRules current = limits.lookUp(partition).rules();
+            if (!current.accepts(key, timestamp, nowMs)) {
+                throw new RecordRejectedException(current.violation(topic, key, timestamp, nowMs));
+            }
+        }
+    }
+
+    private record Rejection(KafkaException reason, boolean alone, long atMs) {}
+}
