@@ -161,6 +161,13 @@ final class StreamsConfigDef {
                     Rule.oneOf(StreamsConfig.EXACTLY_ONCE_V2, StreamsConfig.AT_LEAST_ONCE),
                     "Processing is exactly-once with either value; at_least_once logs a warning."),
             new Setting(
+                    StreamsConfig.TRANSACTION_SCOPE_CONFIG,
+                    STRING,
+                    Presence.defaultsTo(StreamsConfig.TRANSACTION_SCOPE_INSTANCE),
+                    MEDIUM,
+                    Rule.oneOfAnyCase(StreamsConfig.TRANSACTION_SCOPE_INSTANCE, StreamsConfig.TRANSACTION_SCOPE_TASK),
+                    "Whether the tasks of an instance share Kafka transactions, or each has a producer of its own."),
+            new Setting(
                     StreamsConfig.REPLICATION_FACTOR_CONFIG,
                     INT,
                     Presence.defaultsTo(-1),

@@ -4,15 +4,12 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.WriterLoad;
-import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.BlockingCalls;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.topics.RepartitionPurge;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.Restorer;
-import io.streamwright.store.TaskStore;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.Task;
@@ -20,18 +17,12 @@ import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.task.time.UpstreamMonitor;
-import io.streamwright.topology.SinkNode;
-import io.streamwright.topology.TopologyNode;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
-import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * and {@link SteppedApp} runs the tasks on the test's thread.
  */
 final class Engine {
-    /** How long one attempt to open a transactional id may take before it is retried. */
-    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
-
     private static final int MAX_ADDED_TASKS = 10_000;
 
     private final AppServices services;
@@ -50,7 +38,7 @@ final class Engine {
     private final TaskDefinitions definitions;
     private final LogClient log;
     private final TopicSetup topics;
-    private final GroupMembership membership;
+    private final TaskWriters writers;
     private final int initialTasks;
     private final UpstreamMonitor upstream;
     private final Optional<GlobalLoop> globalLoop;
@@ -71,6 +59,7 @@ final class Engine {
             TopicSetup topics,
             Supplier<TaskLayout> layout,
             GroupMembership membership,
+            TaskWriters writers,
             TimeSettings time,
             @Nullable BlockingCalls sampler,
             Cleanup cleanup) {
@@ -79,7 +68,7 @@ final class Engine {
         this.definitions = definitions;
         this.log = log;
         this.topics = topics;
-        this.membership = membership;
+        this.writers = writers;
         this.initialTasks = layout.get().tasks().size();
         this.upstream = new UpstreamMonitor(
                 services.topology(),
@@ -101,6 +90,10 @@ final class Engine {
 
     LogClient log() {
         return log;
+    }
+
+    TaskWriters writers() {
+        return writers;
     }
 
     UpstreamMonitor upstream() {
@@ -132,18 +125,8 @@ final class Engine {
      */
     Task createTask(TaskSpec spec, TaskInput input, Restorer restorer, Consumer<TransactionEvent> events) {
         TaskId id = spec.id();
-        TransactionResources resources = new TransactionResources(
-                id,
-                log,
-                new WriterOptions(
-                        settings.applicationId() + "-" + id,
-                        Duration.ofMillis(settings.task().transactionTimeoutMs()),
-                        OPEN_TIMEOUT,
-                        writerLoad(spec),
-                        WriterOptions.Completion.DECIDED),
-                membership,
-                restorer,
-                settings.workers().errors());
+        var resources = new TransactionResources(
+                id, log, writers.writerFor(spec), restorer, settings.workers().errors());
         return new Task(
                 definitions.definition(spec, globalStores()),
                 definitions.environment(id),
@@ -162,28 +145,6 @@ final class Engine {
      */
     StandbyTask createStandby(TaskSpec spec) {
         return definitions.openStandby(spec, globalStores());
-    }
-
-    private WriterLoad writerLoad(TaskSpec spec) {
-        Set<String> sinkTopics = new HashSet<>();
-        boolean hasDynamicTopics = false;
-        for (TopologyNode node : spec.subTopology().nodes()) {
-            if (node instanceof SinkNode sink) {
-                if (sink.target() instanceof SinkNode.FixedTopic fixed) {
-                    sinkTopics.add(fixed.topic().resolve(settings.applicationId()));
-                } else {
-                    hasDynamicTopics = true;
-                }
-            }
-        }
-        Set<String> changelogs = definitions.stores(spec).stream()
-                .filter(TaskStore::writesChangelog)
-                .flatMap(store -> store.changelog().stream())
-                .map(TopicPartition::topic)
-                .collect(Collectors.toSet());
-        // New partitions and matching topics add tasks, with higher partition numbers.
-        int writers = Math.max(initialTasks, spec.id().partition() + 1);
-        return new WriterLoad(writers, sinkTopics, changelogs, hasDynamicTopics);
     }
 
     /** Creates the restorer for the tasks of one worker. */

@@ -7,6 +7,7 @@ import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.BlockingCalls;
@@ -121,6 +122,8 @@ final class RunningApp {
                 topics,
                 layout::current,
                 membership,
+                new TaskWriters(
+                        services, definitions, log, membership, layout.current().tasks(), groupCommit(config), cleanup),
                 settings.task().time(),
                 sampler,
                 cleanup);
@@ -159,8 +162,14 @@ final class RunningApp {
             cleanup.add(watcher::close);
         }
         long summaryMs = config.getLong(StreamsConfig.LOG_SUMMARY_INTERVAL_MS_CONFIG);
-        cleanup.add(new StatusLoop(threadName("status"), services.statusSources(), log.forBookkeeping(), summaryMs)::close);
+        cleanup.add(
+                new StatusLoop(threadName("status"), services.statusSources(), log.forBookkeeping(), summaryMs)::close);
         logStart(config, layout.current());
+    }
+
+    private Optional<GroupCommitSupport> groupCommit(StreamsConfig config) {
+        String scope = config.getString(StreamsConfig.TRANSACTION_SCOPE_CONFIG);
+        return scope.equalsIgnoreCase(StreamsConfig.TRANSACTION_SCOPE_TASK) ? Optional.empty() : log.groupCommit();
     }
 
     private void logStart(StreamsConfig config, TaskLayout layout) {

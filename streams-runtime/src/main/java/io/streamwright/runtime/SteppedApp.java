@@ -146,7 +146,10 @@ public final class SteppedApp {
             boolean partitioned =
                     layout.tasks().stream().anyMatch(task -> task.id().partition() > 0);
             TimeSettings time = settings.task().time().forDriver(partitioned, idleMs);
-            var engine = new Engine(services, definitions, log, topics, () -> layout, membership, time, null, cleanup);
+            var writers =
+                    new TaskWriters(services, definitions, log, membership, layout.tasks(), Optional.empty(), cleanup);
+            var engine = new Engine(
+                    services, definitions, log, topics, () -> layout, membership, writers, time, null, cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
             var worker = new Worker(Thread.currentThread().getName(), layout.tasks(), engine);
             cleanup.add(worker::close);

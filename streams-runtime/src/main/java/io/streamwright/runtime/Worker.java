@@ -89,7 +89,7 @@ final class Worker {
      */
     private final Map<TaskId, Deque<Consumer<TaskSpec>>> leaving = new HashMap<>();
 
-    private final CommitScheduler commits;
+    private final CommitSchedule commits;
     private final Map<TopicPartition, ScheduledTask> byInput = new LinkedHashMap<>();
     private final PausedInputs paused;
     private final RepartitionPurge purge;
@@ -136,11 +136,11 @@ final class Worker {
         this.loop = new RunLoop(name, services.supervisor());
         this.paused = new PausedInputs(reader);
         this.purge = engine.createPurge();
-        this.commits = new CommitScheduler(this::nowMs);
         this.pollRetries = RetryPolicy.forPolls(settings.errors());
         this.meter =
                 services.metrics().worker(name, services.settings().identity().process());
         this.mailbox = new Mailbox<>(engine.maxTasks() * MESSAGES_PER_TASK + CONTROL_MESSAGES, this::wakeIfBlocked);
+        this.commits = engine.writers().scheduleFor(() -> mailbox.post(() -> {}));
     }
 
     /** Makes the worker commit and close all its tasks, then end. Thread-safe. */
@@ -328,6 +328,7 @@ final class Worker {
                 nowMs = nowMs();
             }
         }
+        busy |= takeResponses(); // so that a task whose commit has just ended can join the next group
         busy |= commitDue();
         for (ScheduledTask scheduled : round) {
             report(scheduled, nowMs);
@@ -601,6 +602,7 @@ final class Worker {
     /** Closes the tasks and the reader without committing, then throws the first failure, if any. */
     void close() {
         List<Runnable> steps = new ArrayList<>();
+        steps.add(commits::close);
         tasks().forEach(task -> steps.add(task::close));
         round.forEach(scheduled -> steps.add(scheduled.meter()::close));
         steps.add(restorer::close);

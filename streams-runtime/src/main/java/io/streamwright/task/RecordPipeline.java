@@ -1,5 +1,6 @@
 package io.streamwright.task;
 
+import com.google.common.collect.Maps;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.metrics.MetricGroup;
@@ -29,6 +30,7 @@ import io.streamwright.task.time.EventTime;
 import io.streamwright.task.time.SavedDetail;
 import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.LogCallFailedException;
+import io.streamwright.transaction.TaskWriter;
 import io.streamwright.transaction.TransactionParticipant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,6 +78,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final TransactionSize size;
     private final CacheLimit cacheLimit;
     private final TransactionLimits limits;
+    private final boolean writerBuffers;
     private final List<StoreFeed> restoringFeeds;
     private final SampledTimer punctuations = new SampledTimer();
     private final Sampler taken = new Sampler();
@@ -96,18 +99,20 @@ final class RecordPipeline implements TransactionParticipant {
             ProcessorGraph graph,
             RecordFaults faults,
             TaskInputs inputs,
-            UpstreamMonitor upstream) {
+            UpstreamMonitor upstream,
+            TaskWriter writer) {
         this.context = context;
         this.graph = graph;
+        this.writerBuffers = writer.buffersOutput();
         RollbackRegistry rollback = context.rollback();
         this.faults = rollback.register(faults);
         this.inputs = inputs;
         this.queues = inputs.queues();
         this.search = rollback.register(new PoisonSearch(context.environment().taskId()));
-        this.size = rollback.register(
-                new TransactionSize(settings.transactionTimeoutMs(), context.environment()::monotonicMs));
+        this.size = rollback.register(new TransactionSize(
+                settings.transactionTimeoutMs(), writerBuffers, context.environment()::monotonicMs));
         this.cacheLimit = new CacheLimit(settings.transactionTimeoutMs(), settings.commitIntervalMs());
-        this.limits = new TransactionLimits(context, settings, faults, search, size, cacheLimit);
+        this.limits = new TransactionLimits(context, settings, faults, search, size, cacheLimit, writer);
         this.restoringFeeds = restoringFeeds(definition, settings);
         this.time = new EventTime(
                 context.environment().taskId(),
@@ -431,6 +436,11 @@ final class RecordPipeline implements TransactionParticipant {
         return offsets;
     }
 
+    @Override
+    public Map<TopicPartition, OffsetAndMetadata> startOffsets() {
+        return Maps.transformValues(queues.consumedOffsets(), OffsetAndMetadata::new);
+    }
+
     /** Encodes the task's times in as much detail as fits. Once reduced, the detail stays so until the task is reopened. */
     private String metadata(InputQueue queue) {
         while (true) {
@@ -471,6 +481,9 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public void sealed(Map<TopicPartition, Long> offsets) {
         context.rollback().sealed();
+        if (!writerBuffers) {
+            context.heldOutput().hold();
+        }
         context.transactionBeginsAt(offsets);
         recordsAtSeal = records;
         hasInitWrites = false;

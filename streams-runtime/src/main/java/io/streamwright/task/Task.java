@@ -174,7 +174,8 @@ public final class Task {
                             environment.clock()),
                     input,
                     settings.maxBufferedRecords());
-            this.pipeline = new RecordPipeline(definition, settings, context, graph, faults, inputs, upstream);
+            this.pipeline = new RecordPipeline(
+                    definition, settings, context, graph, faults, inputs, upstream, resources.writer());
             this.transaction = new TaskTransaction(resources, context.stores(), pipeline, events);
         } catch (Throwable e) {
             context.stores().close();
@@ -273,7 +274,8 @@ public final class Task {
     }
 
     private boolean mayProcess() {
-        return transaction.isReady() || (transaction.isCommitting() && pipeline.limits().mayOverlap());
+        return transaction.isReady()
+                || (transaction.isCommitting() && pipeline.limits().mayOverlap());
     }
 
     /**
@@ -602,7 +604,7 @@ public final class Task {
         InputQueues queues = inputs.queues();
         boolean processing = isRunning() && (transaction.isReady() || transaction.isCommitting());
         return new TaskStatus(
-                phase == TaskPhase.RUNNING ? transaction.state().name() : phase.name(),
+                phase == TaskPhase.RUNNING ? transaction.stateName() : phase.name(),
                 pipeline.records(),
                 context.dropped(),
                 faults.counts(),
@@ -642,11 +644,10 @@ public final class Task {
             case CLOSED -> Stage.CLOSED;
             case CLOSING -> Stage.CLOSING;
             case RUNNING, AWAITING_COMMIT, WRITING_DEAD_LETTERS ->
-                switch (transaction.state()) {
+                switch (transaction.openingState()) {
                     case REINITIALIZING, OPENING -> Stage.OPENING;
                     case RESTORING, REWINDING -> Stage.RESTORING;
-                    case COMMITTING, ABORTING -> Stage.ENDING;
-                    case IDLE, OPEN, BEGINNING, COMMIT_BACKOFF, ABORT_BACKOFF -> Stage.READY;
+                    case READY -> transaction.isEnding() ? Stage.ENDING : Stage.READY;
                     case CLOSED -> Stage.CLOSED;
                 };
         };

@@ -5,8 +5,8 @@ import io.streamwright.metrics.TaskCounters;
 import io.streamwright.metrics.TaskReading;
 import io.streamwright.task.fault.FaultCounts;
 import io.streamwright.task.time.TimeStatus;
+import io.streamwright.transaction.OpeningState;
 import io.streamwright.transaction.TransactionCounters;
-import io.streamwright.transaction.TransactionState;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -54,7 +54,7 @@ public record TaskStatus(
                 time.watermarkMs(),
                 waiting,
                 openIterators,
-                state.equals(TransactionState.RESTORING.name()));
+                state.equals(OpeningState.RESTORING.name()));
     }
 
     /** Returns the task's totals. Dropped records include those skipped by exception handlers. */

@@ -3,6 +3,7 @@ package io.streamwright.task;
 import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.graph.TaskContext;
+import io.streamwright.transaction.TaskWriter;
 
 /**
  * Decides when a task must stop adding work to its transaction.
@@ -31,6 +32,7 @@ final class TransactionLimits {
     private final PoisonSearch search;
     private final TransactionSize size;
     private final CacheLimit cacheLimit;
+    private final TaskWriter writer;
 
     TransactionLimits(
             TaskContext context,
@@ -38,18 +40,20 @@ final class TransactionLimits {
             RecordFaults faults,
             PoisonSearch search,
             TransactionSize size,
-            CacheLimit cacheLimit) {
+            CacheLimit cacheLimit,
+            TaskWriter writer) {
         this.context = context;
         this.settings = settings;
         this.faults = faults;
         this.search = search;
         this.size = size;
         this.cacheLimit = cacheLimit;
+        this.writer = writer;
     }
 
     /** Returns whether the output that waits in memory has reached its limit. */
     private boolean isOutputFull() {
-        return context.heldOutput().bytes() > settings.heldOutputMaxBytes();
+        return writer.isFull() || context.heldOutput().bytes() > settings.heldOutputMaxBytes();
     }
 
     private boolean isFullAfterRecord() {

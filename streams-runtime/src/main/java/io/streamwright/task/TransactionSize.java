@@ -23,6 +23,7 @@ final class TransactionSize implements TransactionalState {
     private static final long NOT_YET = Long.MAX_VALUE;
 
     private final long timeoutMs;
+    private final boolean writerBuffers;
     private final LongSupplier clockMs;
 
     private long maxRecords = Long.MAX_VALUE;
@@ -39,17 +40,19 @@ final class TransactionSize implements TransactionalState {
      * Creates an instance that does not limit transactions until one has timed out.
      *
      * @param timeoutMs the transaction timeout
+     * @param writerBuffers whether no output ever reaches the log before the commit, so that only writing can be slow
      * @param clockMs a monotonic clock
      */
-    TransactionSize(long timeoutMs, LongSupplier clockMs) {
+    TransactionSize(long timeoutMs, boolean writerBuffers, LongSupplier clockMs) {
         this.timeoutMs = timeoutMs;
+        this.writerBuffers = writerBuffers;
         this.clockMs = clockMs;
     }
 
     void begun() {
         begunAtMs = clockMs.getAsLong();
         commitStartedMs = NOT_YET;
-        writingSinceMs = buffersOutput() ? NOT_YET : begunAtMs;
+        writingSinceMs = writerBuffers || buffersOutput() ? NOT_YET : begunAtMs;
     }
 
     /** Counts a record of the open transaction. */
@@ -115,7 +118,7 @@ final class TransactionSize implements TransactionalState {
      */
     boolean shrink() {
         long lostRecords = Math.max(1, sealedRecords > 0 ? sealedRecords : openRecords);
-        boolean differs = !buffersOutput();
+        boolean differs = !writerBuffers && !buffersOutput();
         if (commitStartedMs != NOT_YET) {
             long tooMany = Math.min(maxRecords, lostRecords);
             differs |= tooMany > 1;
@@ -124,7 +127,7 @@ final class TransactionSize implements TransactionalState {
                 maxRecords = Math.min(maxRecords, MAX_RECORDS_AFTER_REPEATED_TIMEOUT);
             }
         }
-        recordsToBuffer = Math.max(recordsToBuffer, lostRecords);
+        recordsToBuffer = writerBuffers ? 0 : Math.max(recordsToBuffer, lostRecords);
         timedOutSinceCommit = true;
         return differs;
     }

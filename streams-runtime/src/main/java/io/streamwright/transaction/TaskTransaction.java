@@ -3,31 +3,17 @@ package io.streamwright.transaction;
 import static io.streamwright.transaction.TransactionState.ABORTING;
 import static io.streamwright.transaction.TransactionState.ABORT_BACKOFF;
 import static io.streamwright.transaction.TransactionState.BEGINNING;
-import static io.streamwright.transaction.TransactionState.CLOSED;
 import static io.streamwright.transaction.TransactionState.COMMITTING;
 import static io.streamwright.transaction.TransactionState.COMMIT_BACKOFF;
 import static io.streamwright.transaction.TransactionState.IDLE;
 import static io.streamwright.transaction.TransactionState.OPEN;
-import static io.streamwright.transaction.TransactionState.OPENING;
-import static io.streamwright.transaction.TransactionState.REINITIALIZING;
-import static io.streamwright.transaction.TransactionState.RESTORING;
-import static io.streamwright.transaction.TransactionState.REWINDING;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.base.Throwables;
-import com.google.common.collect.Maps;
-import io.streamwright.errors.TransactionErrorResponse.Action;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.RecordRejectedException;
-import io.streamwright.loop.LastSteps;
-import io.streamwright.store.RestoreProcess;
 import io.streamwright.store.TaskStores;
-import io.streamwright.store.changelog.ListenerFailedException;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -43,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * Runs the transactions that cover the input offsets, store writes and output of one task.
  *
  * <p>{@link TransactionState} lists the states and legal transitions. Time drives them in {@link #step}, results of
- * asynchronous calls in the methods named {@code ...Completed}, and errors in {@link #recover}.
+ * asynchronous calls in the methods named {@code ...Completed}, and errors in {@link #recover}. Before the first
+ * transaction and after a failed one, {@link TaskOpening} brings the task to its last commit.
  *
  * <p>While a commit is in flight, the next transaction runs in memory: the task buffers its output, and the stores keep
  * its writes apart from the committing ones. The producer begins that transaction when the commit has succeeded. Every
@@ -60,10 +47,11 @@ public final class TaskTransaction {
     private final TaskStores stores;
     private final TransactionParticipant participant;
     private final RecoveryPolicy recovery;
-    private final TransactionWriter writer;
+    private final WriterCalls writer;
+    private final LastCommit lastCommit;
+    private final TaskOpening opening;
 
-    private TransactionState state = REINITIALIZING;
-    private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
+    private TransactionState state = IDLE;
     private TransactionCounters counters = TransactionCounters.NONE;
 
     /** When the last commit or abort was sent to the log. */
@@ -77,14 +65,6 @@ public final class TaskTransaction {
 
     /** The end of the backoff after the last error. */
     private long notBeforeMs = AT_ONCE;
-
-    /**
-     * Input offsets of the committing transaction, until its outcome is known. Null during {@link #commitOutputOnly}.
-     */
-    private @Nullable Map<TopicPartition, OffsetAndMetadata> undecided;
-
-    private @Nullable RestoreProcess restore;
-    private int failedOpenings;
 
     /**
      * Creates an instance whose transactional producer is not initialized yet: call {@link #step} until {@link
@@ -102,8 +82,13 @@ public final class TaskTransaction {
         this.resources = resources;
         this.stores = stores;
         this.participant = participant;
-        this.writer = new TransactionWriter(resources, events);
+        this.writer = new WriterCalls(resources.writer(), events);
         this.recovery = new RecoveryPolicy(resources.task(), resources.writer().transactionalId(), resources.errors());
+        this.lastCommit = new LastCommit(stores, () -> {
+            recovery.progressed();
+            participant.committed();
+        });
+        this.opening = new TaskOpening(resources, stores, participant, writer, lastCommit, this::decide);
     }
 
     /**
@@ -111,12 +96,12 @@ public final class TaskTransaction {
      * is under way.
      */
     public boolean isReady() {
-        return state == IDLE || state == OPEN;
+        return isIdle() || state == OPEN;
     }
 
     /** Returns whether all work is committed. */
     public boolean isIdle() {
-        return state == IDLE;
+        return state == IDLE && opening.state() == OpeningState.READY;
     }
 
     public boolean isOpen() {
@@ -130,7 +115,7 @@ public final class TaskTransaction {
 
     /** Returns when the next transaction may begin, which is in the future after an error. */
     public long notBeforeMs() {
-        return notBeforeMs;
+        return Math.max(notBeforeMs, opening.notBeforeMs());
     }
 
     /** Returns when the work for the next commit started; {@link Long#MAX_VALUE} if there is none. */
@@ -138,8 +123,20 @@ public final class TaskTransaction {
         return workSinceMs;
     }
 
-    public TransactionState state() {
-        return state;
+    public OpeningState openingState() {
+        return opening.state();
+    }
+
+    /** Returns whether a commit or an abort is in flight. */
+    public boolean isEnding() {
+        return state == COMMITTING || state == ABORTING;
+    }
+
+    /** Returns the name of the {@link TransactionState}, or of the {@link OpeningState} while the task is not ready. */
+    public String stateName() {
+        return opening.state() == OpeningState.READY
+                ? state.name()
+                : opening.state().name();
     }
 
     /** Returns when the last commit or abort was sent. */
@@ -149,10 +146,14 @@ public final class TaskTransaction {
 
     /** Returns the input offsets of the last commit. */
     public Map<TopicPartition, OffsetAndMetadata> committed() {
-        return committed;
+        return lastCommit.offsets();
     }
 
     public TransactionCounters counters() {
+        int openings = resources.writer().openings();
+        if (openings != counters.reinitializations()) {
+            counters = counters.reinitialized(openings);
+        }
         return counters;
     }
 
@@ -163,9 +164,9 @@ public final class TaskTransaction {
      */
     public boolean isEndingBy(long latestMs) {
         return switch (state) {
-            case OPENING, COMMITTING, ABORTING -> true;
+            case COMMITTING, ABORTING -> true;
             case COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs <= latestMs;
-            case REINITIALIZING, RESTORING, REWINDING, IDLE, OPEN, CLOSED -> false;
+            case IDLE, OPEN -> opening.state() == OpeningState.OPENING;
         };
     }
 
@@ -175,10 +176,10 @@ public final class TaskTransaction {
      */
     public long nextStepMs() {
         return switch (state) {
-            case REINITIALIZING, COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs;
-            case RESTORING -> requireNonNull(restore).isWaiting() ? NEVER : AT_ONCE;
+            case COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs;
+            case IDLE -> opening.nextStepMs();
             case COMMITTING, ABORTING -> calledAtMs + resources.errors().requestTimeoutMs();
-            case OPENING, REWINDING, IDLE, OPEN, CLOSED -> NEVER;
+            case OPEN -> NEVER;
         };
     }
 
@@ -194,20 +195,19 @@ public final class TaskTransaction {
             return false;
         }
         switch (state) {
-            case REINITIALIZING -> sendOpen(nowMs);
-            case RESTORING -> restore(nowMs);
+            case IDLE -> opening.step(nowMs);
             case BEGINNING -> beginOverlapped(nowMs);
             case COMMIT_BACKOFF -> sendCommit(nowMs);
             case ABORT_BACKOFF -> sendAbort(nowMs);
             case COMMITTING -> responseTimedOut(LogCall.COMMIT, nowMs);
             case ABORTING -> responseTimedOut(LogCall.ABORT, nowMs);
-            case OPENING, REWINDING, IDLE, OPEN, CLOSED -> throw illegal("has no step");
+            case OPEN -> throw illegal("has no step");
         }
         return true;
     }
 
     private void moveTo(TransactionState next) {
-        if (!state.canMoveTo(next)) {
+        if (!state.canMoveTo(next) || (next != IDLE && opening.state() != OpeningState.READY)) {
             throw illegal("cannot move to " + next);
         }
         state = next;
@@ -254,7 +254,7 @@ public final class TaskTransaction {
             byte @Nullable [] key,
             byte @Nullable [] value,
             Header[] headers) {
-        if (state != OPEN) {
+        if (state != OPEN && !(state == COMMITTING && resources.writer().buffersOutput())) {
             throw illegal("takes no output");
         }
         writer.append(partition, timestamp, key, value, headers);
@@ -274,12 +274,9 @@ public final class TaskTransaction {
         participant.emitPending();
         writeChangelogs();
         Map<TopicPartition, OffsetAndMetadata> offsets = Map.copyOf(participant.consumedOffsets());
-        if (!offsets.equals(committed)) { // an idle task leaves no trace on the log
-            writer.addOffsets(offsets);
-        }
-        stores.seal();
-        participant.sealed(positions(offsets));
-        undecided = offsets;
+        writer.addOffsets(offsets, !offsets.equals(lastCommit.offsets()));
+        lastCommit.seal(offsets);
+        participant.sealed(LastCommit.positions(offsets));
         workSinceMs = NEVER;
         sendCommit(nowMs);
     }
@@ -312,8 +309,14 @@ public final class TaskTransaction {
     public void commitOutputOnly(Runnable writes, long nowMs) {
         open(nowMs);
         writes.run();
+        writer.addOffsets(unchangedOffsets(), false);
         workSinceMs = NEVER;
         sendCommit(nowMs);
+    }
+
+    /** Returns the offsets at which the task stands after a rewind, for a writer that needs them as a fence. */
+    private Map<TopicPartition, OffsetAndMetadata> unchangedOffsets() {
+        return lastCommit.offsets().isEmpty() ? participant.startOffsets() : lastCommit.offsets();
     }
 
     private void sendCommit(long nowMs) {
@@ -323,23 +326,24 @@ public final class TaskTransaction {
     }
 
     private void commitCompleted(@Nullable CommitResult result, @Nullable Throwable error, long nowMs) {
-        if (result == null) {
-            recover(causeOf(error), LogCall.COMMIT, nowMs);
+        if (error instanceof LogCallFailedException write) {
+            failed(write, nowMs); // of a writer that buffers
             return;
         }
-        Map<TopicPartition, OffsetAndMetadata> offsets = undecided;
-        undecided = null;
-        if (offsets == null || !result.nextOffsets().isEmpty() || !offsets.equals(committed)) {
+        if (result == null) {
+            recover(requireNonNull(error), LogCall.COMMIT, nowMs);
+            return;
+        }
+        resources.writer().committed();
+        if (!result.nextOffsets().isEmpty() || !lastCommit.isUnchanged()) {
             counters = counters.committed(new TransactionCounters.Commit(nowMs, nowMs - calledAtMs));
         }
-        if (offsets != null) {
-            try {
-                apply(offsets, result.nextOffsets());
-            } catch (Throwable e) {
-                // The log has committed regardless, so the stores must catch up from their changelogs.
-                replaceProducer(nowMs + recovery.backoffMs());
-                throw e;
-            }
+        try {
+            lastCommit.committed(result.nextOffsets());
+        } catch (Throwable e) {
+            // The log has committed regardless, so the stores must catch up from their changelogs.
+            replaceProducer(nowMs + recovery.backoffMs());
+            throw e;
         }
         if (workSinceMs == NEVER) {
             moveTo(IDLE);
@@ -347,22 +351,6 @@ public final class TaskTransaction {
             moveTo(BEGINNING);
             beginOverlapped(nowMs);
         }
-    }
-
-    /**
-     * Applies a successful commit locally: its store writes and input {@code offsets} become the state that a rollback
-     * returns to.
-     *
-     * @param written the next offset in each partition that the transaction wrote, from which the stores take their
-     *     changelog positions
-     */
-    private void apply(Map<TopicPartition, OffsetAndMetadata> offsets, Map<TopicPartition, Long> written) {
-        Map<TopicPartition, Long> positions = positions(offsets);
-        positions.putAll(written);
-        stores.commit(positions(offsets), positions);
-        committed = offsets;
-        recovery.progressed();
-        participant.committed();
     }
 
     // ---- abort and recovery
@@ -376,15 +364,19 @@ public final class TaskTransaction {
         LOG.debug("{} rolls back in state {}", describe(), state, cause);
         switch (state) {
             case OPEN, BEGINNING -> rollBack(nowMs);
-            case IDLE -> rewind(nowMs);
+            case IDLE -> {
+                if (isIdle()) {
+                    rewind(nowMs);
+                }
+            }
             case COMMITTING, COMMIT_BACKOFF -> throw illegal("cannot abort");
-            case REINITIALIZING, OPENING, RESTORING, REWINDING, ABORTING, ABORT_BACKOFF, CLOSED -> {}
+            case ABORTING, ABORT_BACKOFF -> {}
         }
     }
 
     private void rollBack(long nowMs) {
         counters = counters.aborted();
-        undecided = null;
+        lastCommit.aborted();
         if (state == BEGINNING) {
             rewind(nowMs); // the log has not seen this transaction
         } else {
@@ -473,7 +465,7 @@ public final class TaskTransaction {
             case SHUTDOWN_CLIENT, SHUTDOWN_APPLICATION -> {
                 if (state == OPEN || state == BEGINNING) {
                     rollBack(nowMs);
-                } else if (state != IDLE) {
+                } else if (!isIdle()) {
                     replaceProducer(decided.notBeforeMs());
                 }
                 throw decided.requiredFailure();
@@ -482,7 +474,7 @@ public final class TaskTransaction {
     }
 
     private Recovery decide(Throwable error, LogCall call, long nowMs) {
-        Recovery decided = recovery.decide(error, call, positions(committed), nowMs);
+        Recovery decided = recovery.decide(error, call, LastCommit.positions(lastCommit.offsets()), nowMs);
         counters = counters.failed(decided.category());
         return decided;
     }
@@ -509,156 +501,35 @@ public final class TaskTransaction {
     }
 
     private void replaceProducer(long atMs) {
-        writer.abandon();
-        moveTo(REINITIALIZING);
-        notBeforeMs = atMs;
-    }
-
-    // ---- open, restore and rewind
-
-    private void sendOpen(long nowMs) {
-        moveTo(OPENING);
-        writer.open(participant.inputs(), this::openCompleted).ifPresent(response -> response.deliver(nowMs));
-    }
-
-    private void openCompleted(
-            @Nullable Map<TopicPartition, OffsetAndMetadata> offsets, @Nullable Throwable error, long nowMs) {
-        counters = writer.takeOpened() ? counters.reinitialized() : counters;
-        if (offsets == null) {
-            openFailed(causeOf(error), LogCall.OPEN, nowMs);
-            return;
-        }
-        try {
-            resolveUndecided(offsets);
-            if (stores.needsRebuild()) {
-                participant.closeProcessors();
-                stores.rebuild();
-            }
-
-            stores.view().catchUpTo(positions(offsets));
-            restore = resources.restorer().start(stores, participant.prepareRewind(offsets));
-            moveTo(RESTORING);
-        } catch (Throwable e) {
-            openFailed(e, LogCall.OPEN, nowMs);
-        }
-    }
-
-    /**
-     * Finds out whether a commit of unknown outcome took effect, by comparing its input offsets with the group's
-     * committed {@code offsets}, and applies or discards its store writes accordingly.
-     */
-    private void resolveUndecided(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        boolean tookEffect = offsets.equals(undecided) && !offsets.equals(committed);
-        undecided = null; // if applying fails, the stores catch up from their changelogs
-        if (tookEffect) {
-            // Its changelog offsets are unknown, so the positions stay and the restore reads its records again.
-            apply(offsets, stores.changelogPositions());
-            LOG.info("{} commit without a response had taken effect", describe());
-        }
-        stores.rollback();
-        committed = offsets;
-    }
-
-    private void openFailed(Throwable error, LogCall call, long nowMs) {
-        moveTo(REINITIALIZING);
-        Throwables.throwIfInstanceOf(error, Error.class);
-        Recovery decided = decide(error, call, nowMs);
-        notBeforeMs = decided.notBeforeMs();
-        if (decided.action() == Action.REINITIALIZE) {
-            writer.abandon();
-        }
-        if (decided.isShutdown()) {
-            throw decided.requiredFailure();
-        }
-        // One failure is normal: the group may first have to confirm this member.
-        failedOpenings++;
-        String format = "{} cannot be opened yet, attempt={}: {}";
-        if (failedOpenings == 1) {
-            LOG.info(format, describe(), failedOpenings, error.toString());
-        } else {
-            LOG.warn(format, describe(), failedOpenings, error.toString());
-        }
-    }
-
-    private void restore(long nowMs) {
-        try {
-            if (!requireNonNull(restore).step()) {
-                return;
-            }
-        } catch (RuntimeException e) {
-            if (e instanceof ListenerFailedException || participant.hasFailed(e)) {
-                throw e;
-            }
-            try {
-                closeRestore();
-            } finally {
-                openFailed(e, LogCall.RESTORE, nowMs);
-            }
-            return;
-        }
-        failedOpenings = 0;
-        closeRestore();
-        rewind(nowMs);
-        if (state == IDLE) {
-            resources.errors().listener().opened(resources.task());
-        }
-    }
-
-    private void closeRestore() {
-        RestoreProcess process = restore;
-        restore = null;
-        if (process != null) {
-            process.close();
-        }
+        becomeIdle();
+        notBeforeMs = AT_ONCE;
+        opening.reinitialize(atMs);
     }
 
     private void rewind(long nowMs) {
-        if (state != RESTORING && stores.needsRebuild()) {
-            // Custom stores cannot roll back. Opening rebuilds and restores them, with the same producer.
-            stores.rollback();
-            moveTo(REINITIALIZING);
-            return;
-        }
-        moveTo(REWINDING);
+        becomeIdle();
+        opening.rewind(notBeforeMs, nowMs);
+    }
+
+    private void becomeIdle() {
+        moveTo(IDLE);
         workSinceMs = NEVER;
-        try {
-            stores.rollback();
-            participant.closeProcessors();
-            stores.rollback(); // processors may have written while closing
-            participant.rewind(committed);
-            moveTo(IDLE);
-        } catch (LogCallFailedException e) {
-            openFailed(e.failure(), LogCall.OPEN, nowMs);
-        } finally {
-            if (state == REWINDING) {
-                moveTo(REINITIALIZING); // half rewound: a resumed task starts over
-            }
-        }
     }
 
     /**
-     * Closes the producer and discards uncommitted store writes. An open transaction is left to be aborted by the next
-     * producer with the same transactional id.
+     * Gives up the writer and discards uncommitted store writes. A transaction that is open on the log is left to be
+     * decided when the task is next opened.
      */
     public void close() {
-        moveTo(CLOSED);
-        LastSteps.take(List.of(this::closeRestore, writer::abandon, stores::rollback));
-    }
-
-    private static Throwable causeOf(@Nullable Throwable error) {
-        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-        return cause == null ? new IllegalStateException("the log returned neither a result nor an error") : cause;
+        becomeIdle();
+        opening.close();
     }
 
     private IllegalStateException illegal(String problem) {
-        return new IllegalStateException(describe() + " " + problem + " in state " + state);
+        return new IllegalStateException(describe() + " " + problem + " in state " + stateName());
     }
 
     private String describe() {
-        return "transaction " + resources.writer().transactionalId();
-    }
-
-    private static Map<TopicPartition, Long> positions(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        return new HashMap<>(Maps.transformValues(offsets, OffsetAndMetadata::offset));
+        return "the transaction of task " + resources.task();
     }
 }

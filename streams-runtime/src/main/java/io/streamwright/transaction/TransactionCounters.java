@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Totals for a task's transactions.
  *
- * @param reinitializations the number of times the transactional id was opened
+ * @param reinitializations the number of times the task's writer was opened
  * @param errors the log errors by category; categories without errors are absent
  * @param commitMs the summed latency of the commits
  */
@@ -35,8 +35,8 @@ public record TransactionCounters(
         return new TransactionCounters(commits, aborts + 1, reinitializations, errors, commitMs, lastCommit);
     }
 
-    TransactionCounters reinitialized() {
-        return new TransactionCounters(commits, aborts, reinitializations + 1, errors, commitMs, lastCommit);
+    TransactionCounters reinitialized(long times) {
+        return new TransactionCounters(commits, aborts, times, errors, commitMs, lastCommit);
     }
 
     TransactionCounters failed(ErrorCategory category) {

@@ -20,6 +20,9 @@ public interface TransactionParticipant {
      */
     Map<TopicPartition, OffsetAndMetadata> consumedOffsets();
 
+    /** Returns the offset at which each input starts after a rewind, without metadata. */
+    Map<TopicPartition, OffsetAndMetadata> startOffsets();
+
     /**
      * Narrows the search for the record that caused an abort.
      *

@@ -53,8 +53,8 @@ abstract class TransactionFixture {
                 new TransactionResources(
                         new TaskId(0, 0),
                         log,
-                        new WriterOptions("app-0_0", Duration.ofSeconds(10), Duration.ofSeconds(1)),
-                        log,
+                        new OwnProducer(
+                                log, new WriterOptions("app-0_0", Duration.ofSeconds(10), Duration.ofSeconds(1)), log),
                         new Restorer(log, RestoreProgress.NONE),
                         new ErrorRules(
                                 ErrorClassifier.standard(),
@@ -149,6 +149,11 @@ abstract class TransactionFixture {
         @Override
         public Map<TopicPartition, OffsetAndMetadata> consumedOffsets() {
             return Map.of(INPUT, new OffsetAndMetadata(consumed));
+        }
+
+        @Override
+        public Map<TopicPartition, OffsetAndMetadata> startOffsets() {
+            return Map.of(INPUT, new OffsetAndMetadata(0));
         }
 
         @Override

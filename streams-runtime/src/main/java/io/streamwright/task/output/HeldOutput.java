@@ -63,12 +63,6 @@ public final class HeldOutput<O> implements TransactionalState {
         records.clear();
     }
 
-    /** Holds the next transaction's output while the sealed one commits. */
-    @Override
-    public void sealed() {
-        hold();
-    }
-
     @Override
     public void rewound() {
         discard();

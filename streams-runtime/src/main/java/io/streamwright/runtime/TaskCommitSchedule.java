@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Starts the commits of a worker's tasks when they are due by time, oldest work first.
+ * Commits a worker's tasks one by one, oldest work first.
  *
  * <p>A commit is normally due one commit interval after the transaction's first record. Each task has a transaction of
  * its own, and a commit costs a broker as much as thousands of records, so the schedule follows the load:
@@ -22,19 +22,12 @@ import java.util.function.LongSupplier;
  *
  * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
  */
-final class CommitScheduler {
+final class TaskCommitSchedule implements CommitSchedule {
 
-    private static final int EARLY_COMMITS_PER_TASK_AND_INTERVAL = 5;
     private static final int MAX_IN_FLIGHT_FOR_EARLY_COMMITS = 2;
     private static final int COMMITS_PER_INTERVAL_WHILE_LAGGING = 8;
     private static final int MAX_IN_FLIGHT = 16;
     private static final long NEVER = Long.MAX_VALUE;
-
-    /**
-     * The size of uncommitted store writes below which a lagging worker uses its lowest commit rate. Beyond this size,
-     * a longer transaction loses more time to cache misses than it saves by committing less often.
-     */
-    private static final long SMALL_TRANSACTION_BYTES = 2L << 20;
 
     private final LongSupplier clockMs;
 
@@ -44,12 +37,12 @@ final class CommitScheduler {
     private long lastStartMs = Long.MIN_VALUE;
     private long nextDueMs = NEVER;
 
-    CommitScheduler(LongSupplier clockMs) {
+    TaskCommitSchedule(LongSupplier clockMs) {
         this.clockMs = clockMs;
     }
 
-    /** Starts the commits that are due, and returns whether there was one. */
-    boolean commitDue(List<ScheduledTask> tasks) {
+    @Override
+    public boolean commitDue(List<ScheduledTask> tasks) {
         boolean committed = false;
         while (commitOldestDue(tasks, clockMs.getAsLong())) {
             committed = true;
@@ -57,13 +50,13 @@ final class CommitScheduler {
         return committed;
     }
 
-    /** Returns when {@link #commitDue} must be called again, unless a task changes before. */
-    long nextDueMs() {
+    @Override
+    public long nextDueMs() {
         return nextDueMs;
     }
 
     private boolean commitOldestDue(List<ScheduledTask> tasks, long nowMs) {
-        Load load = Load.of(tasks);
+        WorkerLoad load = WorkerLoad.of(tasks);
         ScheduledTask oldest = null;
         long oldestSinceMs = NEVER;
         nextDueMs = NEVER;
@@ -85,7 +78,7 @@ final class CommitScheduler {
         return true;
     }
 
-    private long dueMs(ScheduledTask scheduled, long sinceMs, Load load) {
+    private long dueMs(ScheduledTask scheduled, long sinceMs, WorkerLoad load) {
         long intervalMs = scheduled.task().commitIntervalMs();
         long regularMs = sinceMs + intervalMs;
         long latestMs = regularMs + scheduled.task().maxCommitDelayMs();
@@ -103,32 +96,8 @@ final class CommitScheduler {
         if (load.caughtUp()
                 && load.inFlight() < MAX_IN_FLIGHT_FOR_EARLY_COMMITS
                 && intervalMs <= Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS) {
-            return scheduled.commitStartedMs() + intervalMs / EARLY_COMMITS_PER_TASK_AND_INTERVAL;
+            return scheduled.commitStartedMs() + intervalMs / EARLY_COMMITS_PER_INTERVAL;
         }
         return regularMs;
-    }
-
-    /**
-     * The load of a worker.
-     *
-     * @param inFlight the number of commits in flight
-     * @param lagging whether a task has input on the log that it has not fetched
-     * @param caughtUp whether no task has input left, fetched or not
-     */
-    private record Load(int inFlight, boolean lagging, boolean caughtUp) {
-        static Load of(List<ScheduledTask> tasks) {
-            int inFlight = 0;
-            boolean lagging = false;
-            boolean queued = false;
-            for (ScheduledTask scheduled : tasks) {
-                Task task = scheduled.task();
-                inFlight += task.isCommitting() ? 1 : 0;
-                if (task.isRunning()) {
-                    lagging |= task.inputs().isLagging();
-                    queued |= task.inputs().queues().nonEmptyCount() > 0;
-                }
-            }
-            return new Load(inFlight, lagging, !lagging && !queued);
-        }
     }
 }

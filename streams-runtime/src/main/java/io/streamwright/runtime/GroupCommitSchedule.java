@@ -1,0 +1,103 @@
+package io.streamwright.runtime;
+
+import io.streamwright.task.Task;
+import io.streamwright.transaction.committer.Gathering;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Commits a worker's tasks together, and together with those of the other workers, for one shared transaction.
+ *
+ * <p>The first task that is due starts a group, once the previous one has ended. The others join it, unless they
+ * have a long commit interval and are less than halfway through it. A task is normally due one commit interval after its first uncommitted record:
+ *
+ * <ul>
+ *   <li>If the worker has caught up, it is due earlier. Waiting would only add latency.
+ *   <li>If the worker lags behind the log, a small transaction is due later, because caches then merge more updates.
+ * </ul>
+ *
+ * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
+ */
+final class GroupCommitSchedule implements CommitSchedule {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final Gathering.Attendee groups;
+    private final LongSupplier clockMs;
+
+    private long lastStartMs = Long.MIN_VALUE;
+    private long nextDueMs = NEVER;
+
+    GroupCommitSchedule(Gathering.Attendee groups, LongSupplier clockMs) {
+        this.groups = groups;
+        this.clockMs = clockMs;
+    }
+
+    @Override
+    public boolean commitDue(List<ScheduledTask> tasks) {
+        nextDueMs = NEVER;
+        long nowMs = clockMs.getAsLong();
+        if (!groups.isCalled()) {
+            if (groups.mustWait()) {
+                return false;
+            }
+            nextDueMs = earliestDueMs(tasks);
+            if (nextDueMs > nowMs) {
+                return false;
+            }
+        }
+        boolean committed = false;
+        for (ScheduledTask scheduled : tasks) {
+            if (joinsGroup(scheduled.task(), nowMs)) {
+                scheduled.commit(nowMs);
+                committed = true;
+                lastStartMs = nowMs;
+            }
+        }
+        groups.responded();
+        nextDueMs = nowMs; // for the tasks that did not join
+        return committed;
+    }
+
+    private long earliestDueMs(List<ScheduledTask> tasks) {
+        long dueMs = NEVER;
+        WorkerLoad load = null;
+        for (ScheduledTask scheduled : tasks) {
+            if (scheduled.task().committableSinceMs() != NEVER) {
+                load = load == null ? WorkerLoad.of(tasks) : load;
+                dueMs = Math.min(dueMs, dueMs(scheduled.task(), load, tasks.size()));
+            }
+        }
+        return dueMs;
+    }
+
+    private long dueMs(Task task, WorkerLoad load, int tasks) {
+        long intervalMs = task.commitIntervalMs();
+        long regularMs = task.committableSinceMs() + intervalMs;
+        if (intervalMs > Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS) {
+            return regularMs;
+        }
+        if (load.caughtUp()) {
+            return lastStartMs + intervalMs / EARLY_COMMITS_PER_INTERVAL;
+        }
+        return load.lagging() && task.uncommittedBytes() < SMALL_TRANSACTION_BYTES
+                ? regularMs + Math.min((tasks - 1) * intervalMs, task.maxCommitDelayMs())
+                : regularMs;
+    }
+
+    private static boolean joinsGroup(Task task, long nowMs) {
+        long sinceMs = task.committableSinceMs();
+        return sinceMs != NEVER
+                && (task.commitIntervalMs() <= Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS
+                        || nowMs - sinceMs >= task.commitIntervalMs() / 2);
+    }
+
+    @Override
+    public long nextDueMs() {
+        return nextDueMs;
+    }
+
+    @Override
+    public void close() {
+        groups.leave();
+    }
+}

@@ -1,0 +1,62 @@
+package io.streamwright.transaction;
+
+import io.streamwright.log.CommitResult;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the transactions of one task to the log: through a producer of its own, or through the instance's committers.
+ * The calls have the order and the meaning that {@link TransactionalWriter} gives them.
+ *
+ * <p>Confined to the task's thread. Futures complete on any thread.
+ */
+public interface TaskWriter {
+    /** Returns the transactional id, or the pattern of the ids that the task shares with others. */
+    String transactionalId();
+
+    /**
+     * Returns whether records stay in this writer until the commit. The log's transaction timeout then starts with the
+     * commit, and the next transaction may append while a commit is in flight.
+     */
+    boolean buffersOutput();
+
+    /** Returns whether the open transaction has used up its share of the buffer, and should commit. */
+    boolean isFull();
+
+    /**
+     * Makes sure that no earlier transaction of the task can still commit, and returns the committed offsets of its
+     * inputs.
+     */
+    CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> open(Set<TopicPartition> inputs);
+
+    /** Returns how often {@link #open} has started over: once at first, and once after each {@link #abandon}. */
+    int openings();
+
+    void begin();
+
+    void append(
+            TopicPartition partition, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers);
+
+    /**
+     * Adds the task's input offsets, as the last call before the commit.
+     *
+     * @param changed false if they equal the committed ones
+     */
+    void addOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, boolean changed);
+
+    /** Starts the commit. If the future fails, call this again, or {@link #abort}, or {@link #abandon}. */
+    CompletableFuture<CommitResult> commit();
+
+    /** Releases what was kept in order to repeat the commit, which has succeeded. */
+    void committed();
+
+    CompletableFuture<@Nullable Void> abort();
+
+    /** Gives up all transactions without waiting. Only {@link #open} may follow, which finds out their outcome. */
+    void abandon();
+}

@@ -1,0 +1,50 @@
+package io.streamwright.transaction.committer;
+
+import io.streamwright.log.TransactionalWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The commits that share one transaction. A task has at most one among them.
+ *
+ * @param stalled the partitions that it writes and that have stopped acknowledging records
+ */
+record CommitGroup(List<PendingCommit> commits, Set<TopicPartition> stalled) {
+    CommitGroup {
+        commits = List.copyOf(commits);
+        stalled = Set.copyOf(stalled);
+    }
+
+    /** Appends the records of the selected partitions to a writer's transaction, and returns their number. */
+    long writeTo(TransactionalWriter writer, Predicate<TopicPartition> selected) {
+        long records = 0;
+        for (PendingCommit pending : commits) {
+            records += pending.commit().records().writeTo(writer, selected);
+        }
+        return records;
+    }
+
+    Map<TopicPartition, OffsetAndMetadata> offsets() {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        commits.forEach(pending -> offsets.putAll(pending.commit().offsets()));
+        return offsets;
+    }
+
+    /** Returns whether some of its commits write to these partitions, and some do not. */
+    boolean isDividedBy(Set<TopicPartition> partitions) {
+        long writing = commits.stream()
+                .filter(pending -> pending.commit().writesTo(partitions))
+                .count();
+        return writing > 0 && writing < commits.size();
+    }
+
+    @Override
+    public String toString() {
+        return commits.size() == 1 ? "task " + commits.get(0).commit().task() : commits.size() + " tasks";
+    }
+}

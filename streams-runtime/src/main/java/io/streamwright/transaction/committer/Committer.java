@@ -1,0 +1,489 @@
+package io.streamwright.transaction.committer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.streamwright.errors.ErrorCategory;
+import io.streamwright.errors.ErrorClassifier;
+import io.streamwright.errors.TransactionApi;
+import io.streamwright.log.BatchRejectedException;
+import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.log.LogErrors;
+import io.streamwright.log.RecordRejectedException;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.transaction.LogCallFailedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.FencedInstanceIdException;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns one producer, and sends one group of commits at a time in a transaction.
+ *
+ * <p><b>Invariant: a transaction commits only if each of its tasks has been held by this instance from its opening until
+ * the offsets were sent.</b> The broker checks the generation in which they are sent. {@link #commit} checks the rest,
+ * afterwards: the member has missed no rebalance, and no task has withdrawn its commit in order to close.
+ *
+ * <p>A task hears of a failure only if it concerns that task:
+ *
+ * <ul>
+ *   <li>After a rebalance, the group is sent again.
+ *   <li>If partitions stall, the commits that do not write to them are sent again.
+ *   <li>If the producer or the membership is lost, or the outcome is unknown, all tasks of the group are told.
+ *   <li>Any other failure may come from one commit. The group is halved until that commit fails alone.
+ * </ul>
+ *
+ * <p>Confined to its thread, which a step may block. Times are milliseconds of a monotonic clock.
+ */
+final class Committer implements SteppedLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
+    private static final ErrorClassifier STANDARD = ErrorClassifier.standard();
+
+    /** Partitions have stalled if no record is acknowledged for this long, and for twice as long as the last flush took. */
+    private static final long MIN_STALL_MS = 500;
+
+    private final int number;
+    private final WriterOptions options;
+    private final CommitterResources shared;
+    private final CommitQueue queue;
+    private final TaskOpenings openings;
+    private final DeletedInputs deletedInputs;
+    private final Runnable wake;
+
+    private State state = State.CLOSED;
+    private GroupCommitSupport.@Nullable Writer writer;
+    private @Nullable Attempt attempt;
+
+    /** The call that the state waits for. */
+    private CompletableFuture<?> call = CompletableFuture.completedFuture(null);
+
+    /** When the state must be looked at again, even if the call has not returned. */
+    private long dueMs = AT_ONCE;
+
+    private int failuresInARow;
+    private long stallMs = MIN_STALL_MS;
+
+    Committer(
+            int number,
+            CommitterResources shared,
+            CommitQueue queue,
+            TaskOpenings openings,
+            DeletedInputs deletedInputs,
+            Runnable wake) {
+        this.number = number;
+        this.options = shared.settings().writer(number);
+        this.shared = shared;
+        this.queue = queue;
+        this.openings = openings;
+        this.deletedInputs = deletedInputs;
+        this.wake = wake;
+    }
+
+    @Override
+    public long step(long nowMs) {
+        try {
+            switch (state) {
+                case CLOSED -> open(nowMs);
+                case IDLE -> queue.take(number, nowMs).ifPresent(group -> begin(group, nowMs));
+                case PROBING, WRITING -> awaitAcknowledgements(nowMs);
+                case COMMITTING -> awaitCommit(nowMs);
+                case COMMIT_BACKOFF -> repeatCommit(nowMs);
+                case ABORTING -> awaitAbort(nowMs);
+            }
+        } catch (RuntimeException e) {
+            failed(e, nowMs);
+        }
+        return switch (state) {
+            case IDLE -> queue.nextDueMs(number);
+            case CLOSED, COMMIT_BACKOFF -> dueMs;
+            case PROBING, WRITING, COMMITTING, ABORTING -> call.isDone() ? AT_ONCE : dueMs;
+        };
+    }
+
+    private void open(long nowMs) {
+        if (nowMs < dueMs) {
+            return;
+        }
+        try {
+            writer = shared.support().openSharedWriter(options);
+        } catch (RuntimeException e) {
+            dueMs = shared.nowMs() + shared.errors().backoffMs(++failuresInARow);
+            LOG.warn("{} cannot be opened yet, attempt={}: {}", this, failuresInARow, e.toString());
+            if (openings.producerFailed(e)) {
+                queue.delayAll(e);
+            }
+            return;
+        }
+        failuresInARow = 0;
+        state = State.IDLE;
+        openings.producerOpened();
+    }
+
+    // ---- writing
+
+    private void begin(CommitGroup group, long nowMs) {
+        attempt = new Attempt(group, nowMs);
+        if (group.commits().isEmpty()
+                || !group.commits().stream().allMatch(this::isHeld)
+                || (deletedInputs.areSuspectedIn(group) && deletedInputs.areFoundIn(group))) {
+            sendAgain();
+            return;
+        }
+        writer().begin();
+        if (group.stalled().isEmpty()) {
+            write();
+        } else {
+            // These go first, so that the open transaction does not hold back the readers of other partitions.
+            attempt().probedRecords = append(group.stalled()::contains);
+            flush(State.PROBING);
+        }
+    }
+
+    private boolean isHeld(PendingCommit pending) {
+        return pending.commit().memberSince() == shared.membership().memberSince();
+    }
+
+    private void write() {
+        CommitGroup group = attempt().group;
+        if (append(partition -> !group.stalled().contains(partition)) > 0) {
+            var unused = writer().flush(); // before the offsets, so that a stall shows which of the two it is
+        }
+        writer().addOffsets(group.offsets(), shared.membership());
+        flush(State.WRITING);
+    }
+
+    private long append(Predicate<TopicPartition> selected) {
+        try {
+            return attempt().group.writeTo(writer(), selected);
+        } catch (RecordRejectedException | RecordTooLargeException | UnknownTopicOrPartitionException rejection) {
+            // The task's own check will reject the record when it is produced again, and call the production handler.
+            throw LogCallFailedException.beforeWriting(
+                    new BatchRejectedException("a record was rejected: " + rejection.getMessage(), rejection));
+        } catch (RuntimeException failure) {
+            throw LogCallFailedException.beforeWriting(failure);
+        }
+    }
+
+    private void flush(State next) {
+        Attempt current = attempt();
+        current.flushedMs = shared.nowMs();
+        current.unacknowledged = writer().unacknowledged();
+        await(next, writer().flush(), Math.min(current.flushedMs + stallMs, expiryMs()));
+    }
+
+    private void await(State next, CompletableFuture<?> started, long untilMs) {
+        state = next;
+        call = started;
+        dueMs = untilMs;
+        var unused = started.whenComplete((result, failure) -> wake.run());
+    }
+
+    private long expiryMs() {
+        return attempt().begunMs + options.transactionTimeout().toMillis();
+    }
+
+    private void awaitAcknowledgements(long nowMs) {
+        if (!call.isDone()) {
+            if (nowMs >= dueMs) {
+                checkProgress(nowMs);
+            }
+            return;
+        }
+        var unused = resultOf(call);
+        if (state == State.PROBING) {
+            write();
+        } else {
+            stallMs = Math.max(MIN_STALL_MS, 2 * (nowMs - attempt().flushedMs));
+            queue.acknowledged(attempt().group);
+            commit(nowMs);
+        }
+    }
+
+    private void checkProgress(long nowMs) {
+        Attempt current = attempt();
+        Map<TopicPartition, Long> unacknowledged = writer().unacknowledged();
+        boolean hasExpired = nowMs >= expiryMs();
+        if (hasExpired || unacknowledged.equals(current.unacknowledged)) {
+            queue.stalled(current.group, unacknowledged.keySet());
+            if (current.group.isDividedBy(unacknowledged.keySet())) {
+                LOG.warn("{} sets apart the tasks that wait for partitions {}", this, unacknowledged.keySet());
+                closeWriter(); // an abort would wait for the same partitions
+                sendAgain();
+                return;
+            }
+            if (unacknowledged.isEmpty() && deletedInputs.areFoundIn(current.group)) {
+                closeWriter();
+                sendAgain();
+                return;
+            }
+        }
+        if (hasExpired) {
+            expire(unacknowledged);
+            return;
+        }
+        current.unacknowledged = unacknowledged;
+        dueMs = Math.min(nowMs + stallMs, expiryMs());
+    }
+
+    /**
+     * Gives up a transaction that has reached its timeout. If its partitions are unavailable, the same commits may
+     * succeed later. If they do acknowledge records, but too slowly, the tasks must make their transactions smaller.
+     */
+    private void expire(Map<TopicPartition, Long> unacknowledged) {
+        Attempt current = attempt();
+        var timeout = new TimeoutException(
+                (unacknowledged.isEmpty() ? "the offsets" : "records for " + unacknowledged.keySet())
+                        + " were not acknowledged within producer.transaction.timeout.ms="
+                        + options.transactionTimeout().toMillis());
+        long waiting =
+                unacknowledged.values().stream().mapToLong(Long::longValue).sum();
+        boolean isSlow = current.probedRecords > 0 && (state == State.WRITING || waiting < current.probedRecords);
+        closeWriter();
+        if (isSlow) {
+            failAll(LogErrors.abortable(timeout.getMessage(), timeout));
+        } else {
+            current.group.commits().forEach(pending -> pending.delayed(timeout));
+            sendAgain();
+        }
+    }
+
+    // ---- committing
+
+    private void commit(long nowMs) {
+        if (attempt().group.commits().stream().allMatch(pending -> isHeld(pending) && pending.claim())) {
+            attempt().commitDeadlineMs = nowMs + shared.errors().requestTimeoutMs();
+            await(State.COMMITTING, writer().commit(), attempt().commitDeadlineMs);
+        } else {
+            abort(this::sendAgain, nowMs);
+        }
+    }
+
+    private void awaitCommit(long nowMs) {
+        if (call.isDone()) {
+            CommitResult result = (CommitResult) requireNonNull(resultOf(call));
+            attempt().group.commits().forEach(pending -> pending.committed(result));
+            finish(List.of());
+        } else if (nowMs >= dueMs) {
+            throw new TimeoutException("no response to a commit within request.timeout.ms="
+                    + shared.errors().requestTimeoutMs());
+        }
+    }
+
+    private void repeatCommit(long nowMs) {
+        if (nowMs >= dueMs) {
+            await(State.COMMITTING, writer().commit(), attempt().commitDeadlineMs);
+        }
+    }
+
+    // ---- failures
+
+    private void failed(RuntimeException thrown, long nowMs) {
+        Attempt current = attempt();
+        RuntimeException error = thrown instanceof LogCallFailedException append ? append.failure() : thrown;
+        LOG.debug("{} has failed to commit {} in state {}", this, current.group, state, error);
+        if (state == State.ABORTING) {
+            abortFailed(error);
+        } else if (current.isCommitRequested() && isRetriable(error) && nowMs < current.commitDeadlineMs) {
+            current.group.commits().forEach(pending -> pending.delayed(error));
+            state = State.COMMIT_BACKOFF;
+            dueMs = nowMs + shared.errors().backoffMs(++current.commitFailures);
+        } else if (concernsAllTasks(error) || (current.isCommitRequested() && !isAbortable(error))) {
+            closeWriter();
+            failAll(thrown);
+        } else if (error instanceof RebalanceInProgressException) {
+            abort(this::sendAgain, nowMs);
+        } else {
+            abort(current.group.commits().size() == 1 ? () -> failAll(thrown) : () -> split(error), nowMs);
+        }
+    }
+
+    private static boolean isRetriable(RuntimeException error) {
+        ErrorCategory category = STANDARD.classify(error, TransactionApi.TRANSACTION);
+        return category == ErrorCategory.PRODUCER_RETRIABLE || category == ErrorCategory.PRODUCER_REFRESH_RETRIABLE;
+    }
+
+    private static boolean isAbortable(RuntimeException error) {
+        return STANDARD.classify(error, TransactionApi.TRANSACTION) == ErrorCategory.ABORTABLE;
+    }
+
+    /** Returns whether an error is about the producer, the membership or the login, whatever the records are. */
+    private static boolean concernsAllTasks(RuntimeException error) {
+        return LogErrors.isFenced(error)
+                || error instanceof CommitFailedException
+                || error instanceof FencedInstanceIdException
+                || error instanceof AuthenticationException
+                || (error instanceof AuthorizationException && !(error instanceof TopicAuthorizationException));
+    }
+
+    /** Aborts the transaction, and runs {@code next} once it is certain not to commit. */
+    private void abort(Runnable next, long nowMs) {
+        attempt().afterAbort = next;
+        state = State.ABORTING;
+        try {
+            await(State.ABORTING, writer().abort(), nowMs + shared.errors().requestTimeoutMs());
+        } catch (RuntimeException e) {
+            abortFailed(e);
+        }
+    }
+
+    private void awaitAbort(long nowMs) {
+        if (call.isDone()) {
+            var unused = resultOf(call);
+            aborted();
+        } else if (nowMs >= dueMs) {
+            throw new TimeoutException("no response to an abort within request.timeout.ms="
+                    + shared.errors().requestTimeoutMs());
+        }
+    }
+
+    private void aborted() {
+        attempt().group.commits().forEach(PendingCommit::aborted);
+        attempt().afterAbort.run();
+    }
+
+    private void abortFailed(RuntimeException error) {
+        LOG.warn("{} reopens its transactional id, because it cannot abort: {}", this, error.toString());
+        closeWriter();
+        if (attempt().isCommitRequested()) {
+            failAll(error);
+        } else {
+            aborted();
+        }
+    }
+
+    private void split(RuntimeException error) {
+        CommitGroup group = attempt().group;
+        LOG.warn("{} sends the commits of {} again in two halves: {}", this, group, error.toString());
+        queue.split(number, group);
+        attempt = null;
+        state = writer == null ? State.CLOSED : State.IDLE;
+    }
+
+    private void failAll(RuntimeException error) {
+        attempt().group.commits().forEach(pending -> pending.failed(error));
+        finish(List.of());
+    }
+
+    /** Queues the commits again, except those that cannot succeed. */
+    private void sendAgain() {
+        List<PendingCommit> again = new ArrayList<>();
+        for (PendingCommit pending : attempt().group.commits()) {
+            obstacleTo(pending).ifPresentOrElse(pending::failed, () -> again.add(pending));
+        }
+        finish(again);
+    }
+
+    private Optional<RuntimeException> obstacleTo(PendingCommit pending) {
+        return isHeld(pending)
+                ? deletedInputs.errorOf(pending)
+                : Optional.of(new CommitFailedException("this instance has dropped out of group "
+                        + shared.membership().groupId() + " since it opened task "
+                        + pending.commit().task()));
+    }
+
+    private void finish(List<PendingCommit> again) {
+        queue.finish(number, attempt().group, again);
+        attempt = null;
+        state = writer == null ? State.CLOSED : State.IDLE;
+    }
+
+    /** Discards the producer. The next one ends its transaction. */
+    private void closeWriter() {
+        TransactionalWriter old = writer;
+        if (old != null) {
+            writer = null;
+            dueMs = AT_ONCE;
+            openings.producerClosed();
+            try {
+                old.close();
+            } catch (RuntimeException e) {
+                LOG.warn("{} cannot close its producer", this, e);
+            }
+        }
+    }
+
+    @Override
+    public void reset(RuntimeException cause) {
+        closeWriter();
+        if (attempt != null) {
+            failAll(cause);
+        }
+        state = State.CLOSED;
+    }
+
+    private static @Nullable Object resultOf(CompletableFuture<?> done) {
+        try {
+            return done.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private GroupCommitSupport.Writer writer() {
+        return requireNonNull(writer);
+    }
+
+    private Attempt attempt() {
+        return requireNonNull(attempt);
+    }
+
+    @Override
+    public String toString() {
+        return "committer " + options.transactionalId();
+    }
+
+    private enum State {
+        /** There is no producer. Ends when the transactional id has been opened. */
+        CLOSED,
+        /** Ends when the queue has a group. */
+        IDLE,
+        /** Only the records for stalled partitions have been written. Ends when they are acknowledged. */
+        PROBING,
+        /** All records and offsets have been written. Ends when they are acknowledged. */
+        WRITING,
+        /** A commit is in flight. */
+        COMMITTING,
+        /** A commit has failed with a retriable error, and will be repeated. */
+        COMMIT_BACKOFF,
+        /** An abort is in flight. */
+        ABORTING
+    }
+
+    /** One transaction for a group. */
+    private static final class Attempt {
+        private final CommitGroup group;
+        private final long begunMs;
+        private long probedRecords;
+        private long flushedMs;
+        private Map<TopicPartition, Long> unacknowledged = Map.of();
+        private long commitDeadlineMs = NEVER;
+        private int commitFailures;
+        private Runnable afterAbort = () -> {};
+
+        Attempt(CommitGroup group, long begunMs) {
+            this.group = group;
+            this.begunMs = begunMs;
+        }
+
+        boolean isCommitRequested() {
+            return commitDeadlineMs != NEVER;
+        }
+    }
+}

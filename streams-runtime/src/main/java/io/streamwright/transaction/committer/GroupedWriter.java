@@ -1,0 +1,187 @@
+package io.streamwright.transaction.committer;
+
+import io.streamwright.log.CommitResult;
+import io.streamwright.processor.TaskId;
+import io.streamwright.transaction.TaskWriter;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Buffers a task's transactions and hands each to the committers, as a {@link TaskCommit}.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class GroupedWriter implements TaskWriter {
+    private final TaskId task;
+    private final int memberSince;
+    private final String idPattern;
+    private final CommitQueue queue;
+    private final TaskOpenings opener;
+    private final Supplier<RecordBuffer> buffers;
+
+    private RecordBuffer records;
+    private Map<TopicPartition, OffsetAndMetadata> offsets = Map.of();
+    private boolean offsetsChanged;
+    private @Nullable PendingCommit pending;
+
+    /** Whether a commit has failed since the last one that succeeded, so that the next should fail no group. */
+    private boolean suspect;
+
+    // Volatile: set by the thread that opens the task.
+    private volatile boolean hasFencedPredecessor;
+
+    private boolean abandoned = true;
+    private int openings;
+
+    GroupedWriter(
+            TaskId task,
+            int memberSince,
+            String idPattern,
+            CommitQueue queue,
+            TaskOpenings opener,
+            Supplier<RecordBuffer> buffers) {
+        this.task = task;
+        this.memberSince = memberSince;
+        this.idPattern = idPattern;
+        this.queue = queue;
+        this.opener = opener;
+        this.buffers = buffers;
+        this.records = buffers.get();
+    }
+
+    @Override
+    public String transactionalId() {
+        return idPattern;
+    }
+
+    @Override
+    public boolean buffersOutput() {
+        return true;
+    }
+
+    @Override
+    public boolean isFull() {
+        return records.isFull();
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> open(Set<TopicPartition> inputs) {
+        if (abandoned) {
+            abandoned = false;
+            openings++;
+        }
+        // It fences only once: later this instance may be a zombie, which must not fence the next owner.
+        return opener.open(task, inputs, !hasFencedPredecessor).thenApply(committed -> {
+            hasFencedPredecessor = true;
+            return committed;
+        });
+    }
+
+    @Override
+    public int openings() {
+        return openings;
+    }
+
+    @Override
+    public void begin() {
+        // An aborted commit is kept until now, so that a repeated abort has the same result.
+        pending = null;
+    }
+
+    @Override
+    public void append(
+            TopicPartition partition,
+            long timestamp,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            Header[] headers) {
+        records.append(partition, timestamp, key, value, headers);
+    }
+
+    @Override
+    public void addOffsets(Map<TopicPartition, OffsetAndMetadata> newOffsets, boolean changed) {
+        offsets = newOffsets;
+        offsetsChanged = changed;
+        records.seal();
+    }
+
+    @Override
+    public CompletableFuture<CommitResult> commit() {
+        PendingCommit last = pending;
+        if (last == null) {
+            if (records.isEmpty() && !offsetsChanged) { // an idle task leaves no trace on the log
+                return CompletableFuture.completedFuture(CommitResult.NOTHING_WRITTEN);
+            }
+            var commit = new TaskCommit(task, records, offsets, memberSince);
+            records = buffers.get();
+            return submit(commit);
+        }
+        if (!last.hasFailed()) {
+            return last.nextReply();
+        }
+        suspect = true;
+        return last.isClaimed() ? CompletableFuture.failedFuture(unknownOutcome()) : submit(last.commit());
+    }
+
+    private CompletableFuture<CommitResult> submit(TaskCommit commit) {
+        PendingCommit next = new PendingCommit(commit);
+        pending = next;
+        CompletableFuture<CommitResult> reply = next.nextReply();
+        queue.add(next, suspect || commit.records().isLarge());
+        return reply;
+    }
+
+    private ProducerFencedException unknownOutcome() {
+        return new ProducerFencedException("the commit of task " + task
+                + " may have taken effect: reopen the task, whose committed offsets show the outcome");
+    }
+
+    @Override
+    public void committed() {
+        if (pending != null) {
+            pending.commit().records().release();
+            pending = null;
+            suspect = false;
+        }
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> abort() {
+        suspect |= pending != null;
+        CompletableFuture<@Nullable Void> reply = new CompletableFuture<>();
+        var unused = discard().thenAccept(hadNoEffect -> {
+            if (hadNoEffect) {
+                reply.complete(null);
+            } else {
+                reply.completeExceptionally(unknownOutcome());
+            }
+        });
+        return reply;
+    }
+
+    @Override
+    public void abandon() {
+        var unused = discard();
+        pending = null;
+        abandoned = true;
+    }
+
+    /** Drops the open transaction and withdraws the committing one. */
+    private CompletableFuture<Boolean> discard() {
+        records.release();
+        records = buffers.get();
+        if (pending == null) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> withdrawn = pending.withdraw();
+        pending.commit().records().release();
+        return withdrawn;
+    }
+}

@@ -1,0 +1,104 @@
+package io.streamwright.transaction.committer;
+
+import io.streamwright.log.CommitResult;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.TransactionAbortableException;
+
+/**
+ * A task's commit from its submission to its outcome, which the task and the committers agree on: either the task
+ * withdraws it first, or a committer claims it first and may commit.
+ *
+ * <p>Thread-safe: the two flags change under this object's lock.
+ */
+final class PendingCommit {
+    private final TaskCommit commit;
+    private final CompletableFuture<CommitResult> outcome = new CompletableFuture<>();
+
+    private boolean withdrawn;
+
+    /** Whether a request to commit may have been sent, and no abort has followed it. */
+    private boolean claimed;
+
+    // Volatile: replaced by the task's thread, completed by a committer.
+    private volatile CompletableFuture<CommitResult> reply = new CompletableFuture<>();
+
+    PendingCommit(TaskCommit commit) {
+        this.commit = commit;
+    }
+
+    TaskCommit commit() {
+        return commit;
+    }
+
+    // ---- for the task
+
+    /** Returns a future for the outcome, which also fails if the commit is {@link #delayed}. */
+    CompletableFuture<CommitResult> nextReply() {
+        CompletableFuture<CommitResult> next = new CompletableFuture<>();
+        reply = next;
+        var unused = outcome.whenComplete((result, failure) -> {
+            if (failure == null) {
+                next.complete(result);
+            } else {
+                next.completeExceptionally(failure);
+            }
+        });
+        return next;
+    }
+
+    boolean hasFailed() {
+        return outcome.isCompletedExceptionally();
+    }
+
+    /** Prevents further attempts. The future tells whether it is certain that the commit has not taken effect. */
+    CompletableFuture<Boolean> withdraw() {
+        synchronized (this) {
+            withdrawn = true;
+            if (!claimed) {
+                return CompletableFuture.completedFuture(true);
+            }
+        }
+        return outcome.handle((result, failure) -> !isClaimed());
+    }
+
+    synchronized boolean isClaimed() {
+        return claimed;
+    }
+
+    // ---- for committers
+
+    synchronized boolean isWithdrawn() {
+        return withdrawn;
+    }
+
+    /** Returns whether the transaction may commit: false if the task has withdrawn this commit. */
+    synchronized boolean claim() {
+        claimed = !withdrawn;
+        return claimed;
+    }
+
+    /** Notes that the transaction will not commit. */
+    void aborted() {
+        synchronized (this) {
+            claimed = false;
+            if (!withdrawn) {
+                return;
+            }
+        }
+        failed(new TransactionAbortableException("task " + commit.task() + " has withdrawn its commit"));
+    }
+
+    /** Tells the task of a retriable error. The committers keep trying. */
+    void delayed(RuntimeException error) {
+        reply.completeExceptionally(error);
+    }
+
+    void committed(CommitResult all) {
+        outcome.complete(commit.partOf(all));
+    }
+
+    /** Ends the attempts. Unless {@link #aborted} has followed the last {@link #claim}, the outcome is unknown. */
+    void failed(RuntimeException error) {
+        outcome.completeExceptionally(error);
+    }
+}

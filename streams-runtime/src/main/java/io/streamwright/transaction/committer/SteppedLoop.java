@@ -1,0 +1,13 @@
+package io.streamwright.transaction.committer;
+
+/** A state machine that a thread or a simulation drives. Times are milliseconds of a monotonic clock. */
+interface SteppedLoop {
+    long AT_ONCE = Long.MIN_VALUE;
+    long NEVER = Long.MAX_VALUE;
+
+    /** Does what is due, and returns when it must be called again, unless it is woken before. */
+    long step(long nowMs);
+
+    /** Fails the work in progress and releases the resources, at the end or after a step has thrown. */
+    void reset(RuntimeException cause);
+}
