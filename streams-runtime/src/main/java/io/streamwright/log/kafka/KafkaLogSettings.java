@@ -4,6 +4,7 @@ import static io.streamwright.StreamsConfig.GLOBAL_CONSUMER_PREFIX;
 import static io.streamwright.StreamsConfig.MAIN_CONSUMER_PREFIX;
 import static io.streamwright.StreamsConfig.RESTORE_CONSUMER_PREFIX;
 
+import com.google.common.primitives.Ints;
 import io.streamwright.KafkaClientSettings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.ReaderOptions;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -26,8 +28,24 @@ import org.jspecify.annotations.Nullable;
 record KafkaLogSettings(String address, Map<String, ?> config) {
     private static final int DEFAULT_MAX_REQUEST_BYTES = 1024 * 1024;
 
-    private static final long DEFAULT_SESSION_TIMEOUT_MS = 45_000;
     private static final long DEFAULT_MAX_BLOCK_MS = 60_000;
+    private static final long DEFAULT_FETCH_WAIT_MS = 500;
+    private static final long DEFAULT_MAX_POLL_INTERVAL_MS = 300_000;
+
+    /**
+     * The default {@code request.timeout.ms}. A broker that hangs keeps its connections open, and a client looks for
+     * the new leaders and coordinators only when a request has timed out. The clients repeat such requests.
+     */
+    private static final int REQUEST_TIMEOUT_MS = 5_000;
+
+    /** The default {@code session.timeout.ms}: how long the tasks of a crashed instance have no owner. */
+    private static final long SESSION_TIMEOUT_MS = 10_000;
+
+    /** The default {@code heartbeat.interval.ms}: how late a member learns of a rebalance. */
+    private static final long HEARTBEAT_INTERVAL_MS = 1_000;
+
+    private static final int MIN_HEARTBEATS_PER_SESSION = 3;
+    private static final int MIN_SESSIONS_PER_REBALANCE = 3;
 
     /**
      * The default {@code linger.ms} of producers. It adds no latency, because records are invisible until the commit,
@@ -55,7 +73,9 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
     }
 
     Map<String, Object> admin() {
-        return clients().admin(clientName() + "-admin");
+        Map<String, Object> settings = clients().admin(clientName() + "-admin");
+        settings.putIfAbsent(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
+        return settings;
     }
 
     private KafkaClientSettings clients() {
@@ -80,6 +100,9 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         if (options.purpose() == ReaderOptions.Purpose.INPUT) {
             settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, INPUT_FETCH_WAIT_MS);
         }
+        long fetchWaitMs = number(settings, ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, DEFAULT_FETCH_WAIT_MS);
+        settings.putIfAbsent(
+                ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Ints.saturatedCast(REQUEST_TIMEOUT_MS + fetchWaitMs));
         return settings;
     }
 
@@ -90,12 +113,28 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         instanceId.ifPresent(id -> settings.putIfAbsent(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, id));
         settings.remove(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+        settings.putIfAbsent(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
+
+        long sessionMs = sessionTimeout().toMillis();
+        settings.putIfAbsent(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, Ints.saturatedCast(sessionMs));
+        settings.putIfAbsent(
+                ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG,
+                Ints.saturatedCast(Math.min(HEARTBEAT_INTERVAL_MS, sessionMs / MIN_HEARTBEATS_PER_SESSION)));
+        // This is also the rebalance timeout. A rebalance that times out before a silent static member's session does
+        // keeps that member, and assigns tasks by its stale subscription.
+        long pollIntervalMs = number(settings, ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, DEFAULT_MAX_POLL_INTERVAL_MS);
+        settings.put(
+                ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG,
+                Ints.saturatedCast(Math.max(pollIntervalMs, MIN_SESSIONS_PER_REBALANCE * sessionMs)));
         return settings;
     }
 
+    /** Returns the member's session timeout. The default grows to fit a configured heartbeat interval. */
     Duration sessionTimeout() {
-        return Duration.ofMillis(number(
-                member("", Optional.empty()), ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, DEFAULT_SESSION_TIMEOUT_MS));
+        Map<String, Object> configured = clients().consumer(clientName(), MAIN_CONSUMER_PREFIX);
+        long heartbeatMs = number(configured, ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, HEARTBEAT_INTERVAL_MS);
+        long defaultMs = Math.max(SESSION_TIMEOUT_MS, MIN_HEARTBEATS_PER_SESSION * heartbeatMs);
+        return Duration.ofMillis(number(configured, ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, defaultMs));
     }
 
     /** Returns the settings of the producer of a transactional id. */
@@ -109,6 +148,7 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         settings.put(
                 ProducerConfig.MAX_BLOCK_MS_CONFIG,
                 Math.min(maxBlockMs(settings), Math.max(1, options.openTimeout().toMillis())));
+        settings.putIfAbsent(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
         settings.putIfAbsent(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, RETRY_BACKOFF_MS);
         settings.putIfAbsent(ProducerConfig.SEND_BUFFER_CONFIG, AUTOMATIC_SOCKET_BUFFER);
         // A send window must not wait for a lingering batch, and the client refuses a delivery timeout without room for

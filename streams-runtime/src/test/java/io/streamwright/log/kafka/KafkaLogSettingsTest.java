@@ -6,11 +6,13 @@ import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.ReaderOptions.Purpose;
 import io.streamwright.log.WriterOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which settings reach which client. */
@@ -72,6 +74,43 @@ final class KafkaLogSettingsTest {
         assertThat(settings.member("app", Optional.of("instance")))
                 .containsEntry("group.id", "app")
                 .containsEntry("group.instance.id", "instance");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "unrelated,                      0,     10000,  1000, 300000",
+        "session.timeout.ms,             45000, 45000,  1000, 300000",
+        "consumer.session.timeout.ms,    900,   900,    300,  300000",
+        "consumer.heartbeat.interval.ms, 15000, 45000, 15000, 300000",
+        "max.poll.interval.ms,           5000,  10000,  1000, 30000",
+        "session.timeout.ms,             600000, 600000, 1000, 1800000"
+    })
+    void oneGroupTimeoutConfigured_othersFitIt(
+            String name, int value, int sessionMs, int heartbeatMs, int pollIntervalMs) {
+        assertThat(settings(Map.of(name, value)).member("app", Optional.empty()))
+                .containsEntry("session.timeout.ms", sessionMs)
+                .containsEntry("heartbeat.interval.ms", heartbeatMs)
+                .containsEntry("max.poll.interval.ms", pollIntervalMs);
+    }
+
+    @Test
+    void requestTimeoutNotConfigured_isShortButOutlastsTheFetchWait() {
+        KafkaLogSettings settings = settings(Map.of("restore.consumer.fetch.max.wait.ms", 20_000));
+        assertThat(List.of(settings.admin(), settings.producer(WRITER, ANY_SIZE), settings.member("", Optional.empty())))
+                .allSatisfy(client -> assertThat(client).containsEntry("request.timeout.ms", 5_000));
+        assertThat(reader(settings, Purpose.INPUT)).containsEntry("request.timeout.ms", 5_020);
+        assertThat(reader(settings, Purpose.RESTORE)).containsEntry("request.timeout.ms", 25_000);
+    }
+
+    @Test
+    void requestTimeoutConfigured_reachesEveryClient() {
+        KafkaLogSettings settings = settings(Map.of("request.timeout.ms", 60_000));
+        assertThat(List.of(
+                        settings.admin(),
+                        settings.producer(WRITER, ANY_SIZE),
+                        settings.member("", Optional.empty()),
+                        reader(settings, Purpose.INPUT)))
+                .allSatisfy(client -> assertThat(client).containsEntry("request.timeout.ms", 60_000));
     }
 
     @Test

@@ -16,7 +16,7 @@ final class MemberProcess {
 
     /** Joins, says where it is, and stays: the address, the group, the member's directory. Ends with its input. */
     public static void main(String[] args) throws IOException {
-        try (LogClient log = Logs.open(args[0], Map.of())) {
+        try (LogClient log = Logs.open(args[0], Map.of("session.timeout.ms", 45_000))) {
             GroupMembership member = log.join(new MemberOptions(args[1], Set.of(args[1]), Path.of(args[2])));
             System.out.println(member.memberId() + " " + member.generation());
             int ended = System.in.read();
