@@ -34,6 +34,9 @@
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
         <kafka.version>4.4.0</kafka.version>
+        <!-- The broker that tests and examples start, and the file that receives its class path. -->
+        <kafka.broker.version>${kafka.version}</kafka.broker.version>
+        <kafka.broker.file>${project.build.directory}/broker.classpath</kafka.broker.file>
         <rocksdb.version>10.10.1.1</rocksdb.version>
         <slf4j.version>2.0.20</slf4j.version>
         <guava.version>33.8.0-jre</guava.version>
@@ -250,12 +253,12 @@
                         <dependency>
                             <groupId>org.apache.kafka</groupId>
                             <artifactId>kafka_2.13</artifactId>
-                            <version>${kafka.version}</version>
+                            <version>${kafka.broker.version}</version>
                         </dependency>
                         <dependency>
                             <groupId>org.apache.kafka</groupId>
                             <artifactId>kafka-tools</artifactId>
-                            <version>${kafka.version}</version>
+                            <version>${kafka.broker.version}</version>
                         </dependency>
                         <dependency>
                             <groupId>org.slf4j</groupId>
@@ -303,7 +306,7 @@
                             <configuration>
                                 <target>
                                     <pathconvert property="broker.classpath" refid="maven.plugin.classpath"/>
-                                    <echo file="${project.build.directory}/broker.classpath" message="${broker.classpath}"/>
+                                    <echo file="${kafka.broker.file}" message="${broker.classpath}"/>
                                 </target>
                             </configuration>
                         </execution>

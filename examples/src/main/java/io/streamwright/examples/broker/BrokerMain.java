@@ -8,7 +8,6 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.apache.kafka.common.Uuid;
 
 /**
  * The main class of the broker process. Formats the storage on first use, and exits when the parent process does.
@@ -21,20 +20,20 @@ final class BrokerMain {
 
     private BrokerMain() {}
 
-    /** Runs a broker. The arguments are its properties file and its data directory. */
+    /** Runs a broker. The arguments are its properties file, its data directory and the id for a new cluster. */
     public static void main(String[] arguments) throws ReflectiveOperationException {
         Thread parent = new Thread(BrokerMain::watchParent, "parent");
         parent.setDaemon(true);
         parent.start();
         if (!Files.exists(Path.of(arguments[1]).resolve("meta.properties"))) {
-            format(arguments[0]);
+            format(arguments[0], arguments[2]);
         }
         Class.forName("kafka.Kafka").getMethod("main", String[].class).invoke(null, (Object)
                 new String[] {arguments[0]});
     }
 
-    private static void format(String settings) throws ReflectiveOperationException {
-        String[] words = {"format", "--cluster-id", Uuid.randomUuid().toString(), "--config", settings};
+    private static void format(String settings, String clusterId) throws ReflectiveOperationException {
+        String[] words = {"format", "--cluster-id", clusterId, "--config", settings};
         Object code = Class.forName("kafka.tools.StorageTool")
                 .getMethod("execute", String[].class, PrintStream.class)
                 .invoke(null, words, System.out);

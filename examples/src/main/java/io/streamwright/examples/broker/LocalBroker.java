@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 
 /**
  * A combined Kafka broker and controller in a child process. It listens on the loopback interface and keeps its data
@@ -41,17 +42,14 @@ public final class LocalBroker implements AutoCloseable {
 
     private final Path directory;
     private final int port;
-    private final List<String> jvmOptions;
-    private final Map<String, String> overrides;
+    private final ProcessBuilder command;
     private Process process;
 
-    private LocalBroker(Path directory, int port, List<String> jvmOptions, Map<String, String> overrides)
-            throws IOException {
+    private LocalBroker(Path directory, int port, ProcessBuilder command) throws IOException {
         this.directory = directory;
         this.port = port;
-        this.jvmOptions = List.copyOf(jvmOptions);
-        this.overrides = Map.copyOf(overrides);
-        this.process = launch();
+        this.command = command;
+        this.process = command.start();
     }
 
     /**
@@ -70,11 +68,25 @@ public final class LocalBroker implements AutoCloseable {
             throws IOException, InterruptedException {
         Files.createDirectories(data(directory));
         requireUnused(directory);
-        int free = freePort(port);
-        Files.deleteIfExists(logFile(directory));
-        LocalBroker broker = new LocalBroker(directory, free, jvmOptions, overrides);
+        Node node = new Node(Uuid.randomUuid(), freePort(port), anyFreePort(), overrides);
+        LocalBroker broker = launch(directory, node, jvmOptions, KafkaLauncher.classPath());
         broker.awaitServing();
         return broker;
+    }
+
+    /** Starts a broker's process without waiting for it, since it may need other nodes for a quorum. */
+    static LocalBroker launch(Path directory, Node node, List<String> jvmOptions, String classPath) throws IOException {
+        Path data = Files.createDirectories(data(directory));
+        Path settings = directory.resolve("server.properties");
+        BrokerSettings.write(settings, data, node.port, node.controllerPort, node.overrides);
+        Files.deleteIfExists(logFile(directory));
+        List<String> arguments = List.of(settings.toString(), data.toString(), node.clusterId.toString());
+        return new LocalBroker(
+                directory,
+                node.port,
+                KafkaLauncher.broker(jvmOptions, classPath, arguments)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile(directory).toFile())));
     }
 
     /** Checks the lock that a running broker holds on its data directory. */
@@ -104,7 +116,7 @@ public final class LocalBroker implements AutoCloseable {
      * Picks a port below the ephemeral range. Otherwise a client that reconnects while the broker is down could be
      * assigned the broker's port, connect to itself and prevent the restart.
      */
-    private static int anyFreePort() throws IOException {
+    static int anyFreePort() throws IOException {
         SplittableRandom random = new SplittableRandom();
         for (int attempt = 0; attempt < PORT_ATTEMPTS; attempt++) {
             int port = random.nextInt(FIRST_PORT, END_OF_PORTS);
@@ -125,19 +137,8 @@ public final class LocalBroker implements AutoCloseable {
         return directory.resolve("broker.log");
     }
 
-    private Process launch() throws IOException {
-        Path settings = directory.resolve("server.properties");
-        BrokerSettings.write(settings, data(directory), port, freePort(ANY_PORT), overrides);
-        return KafkaLauncher.process(
-                        jvmOptions,
-                        BrokerMain.class,
-                        List.of(settings.toString(), data(directory).toString()))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
-                .start();
-    }
-
-    private void awaitServing() throws IOException, InterruptedException {
+    /** Waits until the broker serves clients. */
+    void awaitServing() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + START_LIMIT.toNanos();
         while (!accepts()) {
             if (awaitEnd(Duration.ofMillis(50)) || System.nanoTime() > deadline) {
@@ -191,7 +192,7 @@ public final class LocalBroker implements AutoCloseable {
         if (process.isAlive()) {
             throw new IllegalStateException("the broker at " + address() + " is still running");
         }
-        process = launch();
+        process = command.start();
         awaitServing();
     }
 
@@ -208,9 +209,14 @@ public final class LocalBroker implements AutoCloseable {
         }
     }
 
+    /** Sends SIGKILL without waiting. */
+    void sendKill() {
+        process.destroyForcibly();
+    }
+
     /** Kills the broker with SIGKILL. */
     public void kill() throws InterruptedException {
-        process.destroyForcibly();
+        sendKill();
         if (!awaitEnd(STOP_LIMIT)) {
             throw new IllegalStateException("the broker's process " + process.pid() + " cannot be killed");
         }
@@ -226,4 +232,12 @@ public final class LocalBroker implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
     }
+
+    /**
+     * A broker's place in its cluster.
+     *
+     * @param clusterId used only if the broker has no data yet
+     * @param overrides additional broker settings
+     */
+    record Node(Uuid clusterId, int port, int controllerPort, Map<String, String> overrides) {}
 }

@@ -1,5 +1,5 @@
 /**
- * Runs a local Kafka broker for development. The broker has its own process and class path, and is controlled from the
+ * Runs local Kafka brokers for development. A broker has its own process and class path, and is controlled from the
  * job's thread.
  */
 @NullMarked

@@ -1,5 +1,6 @@
 package io.streamwright.examples.chaos;
 
+import io.streamwright.StreamsConfig;
 import io.streamwright.cli.launch.Between;
 import io.streamwright.cli.launch.Launcher;
 import io.streamwright.cli.launch.UsageException;
@@ -8,15 +9,18 @@ import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.InspectOptions;
 import io.streamwright.examples.Job;
+import io.streamwright.examples.broker.KafkaLauncher;
 import io.streamwright.examples.ledger.LedgerJob;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +30,8 @@ import picocli.CommandLine.Option;
 @Command(name = "chaos", header = "Kills the ledger repeatedly and audits its results.", description = """
                 Runs the ledger in a child process and kills it with SIGKILL, a quarter of the times during startup.
                 The seed fixes the delays, but not what a kill interrupts. On Kafka, three ledgers share the work, and
-                the audit reads with Kafka's console consumer. The exit code is 1 if a payment is lost or duplicated.
+                the audit reads with Kafka's console consumer. Restarts, pauses and replacements are spread between the
+                kills. The exit code is 1 if a payment is lost or duplicated, or if output does not resume.
                 """)
 public final class ChaosJob extends Job {
 
@@ -36,11 +41,10 @@ public final class ChaosJob extends Job {
 
     private static final long DEFAULT_RATE = 10_000;
     private static final long DEFAULT_RATE_OF_KAFKA = 2_000;
-    /** A payment count large enough that no ledger finishes before it is killed. */
-    private static final String ENDLESS = "1000000000";
+    private static final int MAX_BROKERS = 5;
 
     @Option(names = "--kills", paramLabel = "N", description = "The number of kills (default: 20).")
-    @Between(max = MAX_KILLS)
+    @Between(min = 0, max = MAX_KILLS)
     int kills = 20;
 
     @Option(names = "--seed", paramLabel = "S", description = "The random seed of payments and kills (default: 1).")
@@ -50,15 +54,60 @@ public final class ChaosJob extends Job {
     @Between(max = 1_000_000)
     Optional<Long> rate = Optional.empty();
 
-    @Option(names = "--kafka", description = "Start a Kafka broker, and restart it between kills.")
+    @Option(names = "--kafka", description = "Start Kafka brokers, and restart them between kills.")
     boolean kafka;
+
+    @Option(
+            names = "--brokers",
+            paramLabel = "N",
+            description = "The number of brokers (default: 1). From 3, topics have three replicas, two of them in sync.")
+    @Between(max = MAX_BROKERS)
+    Optional<Integer> brokers = Optional.empty();
+
+    @Option(
+            names = "--broker-version",
+            paramLabel = "V",
+            description = "The brokers' release, such as 3.9.2, which Maven fetches (default: that of the clients).")
+    Optional<String> brokerVersion = Optional.empty();
+
+    @Option(names = "--broker-set", paramLabel = "NAME=VALUE", description = "A setting of the brokers; repeatable.")
+    Map<String, String> brokerSettings = new LinkedHashMap<>();
 
     @Option(
             names = "--restarts",
             paramLabel = "N",
-            description = "Restarts of that broker, every other one by SIGKILL (default: 3).")
+            description = "Restarts of a broker, every other one by SIGKILL (default: 3).")
     @Between(min = 0, max = MAX_KILLS)
     Optional<Long> restarts = Optional.empty();
+
+    @Option(names = "--broker-pauses", paramLabel = "N", description = "Pauses of a broker by SIGSTOP (default: 0).")
+    @Between(min = 0, max = MAX_KILLS)
+    long brokerPauses;
+
+    @Option(names = "--pauses", paramLabel = "N", description = "Pauses of a ledger by SIGSTOP (default: 0).")
+    @Between(min = 0, max = MAX_KILLS)
+    long pauses;
+
+    @Option(
+            names = "--pause-seconds",
+            paramLabel = "N",
+            description = "The length of a pause (default: 15, which outlasts the sessions of ledgers and brokers).")
+    @Between(max = 3_600)
+    long pauseSeconds = 15;
+
+    @Option(names = "--standbys", paramLabel = "N", description = "Standby replicas of each task (default: 0).")
+    @Between(min = 0, max = KafkaLedgerLog.LEDGERS - 1)
+    Optional<Integer> standbys = Optional.empty();
+
+    @Option(names = "--set", paramLabel = "NAME=VALUE", description = "A setting of the ledgers; repeatable.")
+    Map<String, String> settings = new LinkedHashMap<>();
+
+    @Option(
+            names = "--upgrade-from",
+            paramLabel = "CLASSPATH",
+            description = "Start the ledgers on another build of the examples, replace them one by one with this"
+                    + " build, and then roll them back. --set and --standbys apply only to this build.")
+    Optional<String> otherBuild = Optional.empty();
 
     @Option(
             names = "--bootstrap-server",
@@ -93,30 +142,27 @@ public final class ChaosJob extends Job {
 
     @Override
     protected boolean run() throws IOException, InterruptedException {
-        Schedule schedule = schedule();
+        checkOptions();
         DataDirectory data = emptyDirectory();
         boolean passed;
         try (LedgerLog ledgerLog = open(data)) {
-            console.printLine(
-                    "killing the ledger %d times, seed %d, in %s", schedule.kills, schedule.seed, data.path());
+            console.printLine("killing the ledger %d times, seed %d, in %s", kills, seed, data.path());
             if (server.isPresent()) {
                 console.printLine("the broker at %s is not restarted: only ledgers are killed", ledgerLog.place());
             }
             LedgerInspectors inspectors = LedgerInspectors.of(inspect, ledgerLog.ledgers());
             inspectors.printUrls(console);
             long start = System.nanoTime();
-            try (Ledgers ledgers = new Ledgers(console, ledgerLog, ledgerOptions(ledgerLog), inspectors, data.path())) {
-                schedule.execute(ledgers, ledgerLog, console);
+            try (Ledgers ledgers = new Ledgers(console, ledgerLog, commands(ledgerLog), inspectors, data.path())) {
+                ledgers.startMissing();
+                injectFaults(ledgerLog, ledgers);
                 ledgers.stopAll();
-                passed = ledgers.finish(List.of("--payments", "1"));
+                passed = ledgers.finish();
             }
             passed &= ledgerLog.audit(console);
             console.printLine(
-                    "%s after %d kills%s in %.0f s",
-                    passed ? "all checks passed" : "A CHECK FAILED",
-                    schedule.kills,
-                    ledgerLog.mayRestart() ? " and " + schedule.restarts + " restart(s) of the broker" : "",
-                    (System.nanoTime() - start) / 1e9);
+                    "%s after %s in %.0f s",
+                    passed ? "all checks passed" : "A CHECK FAILED", faultSummary(), (System.nanoTime() - start) / 1e9);
             if (!passed || keptDirectory.isPresent() || server.isPresent()) {
                 console.printLine("topics in %s", ledgerLog.place());
             }
@@ -127,26 +173,60 @@ public final class ChaosJob extends Job {
         return passed;
     }
 
-    private Schedule schedule() {
+    private void checkOptions() {
         if (kafka && server.isPresent()) {
             throw new UsageException("specify only one of --kafka and --bootstrap-server");
         }
         if (restarts.isPresent() && !kafka) {
             throw new UsageException("--restarts needs --kafka: no other broker can be restarted");
         }
-        return new Schedule(
-                kills,
-                restarts.orElse(DEFAULT_RESTARTS),
-                seed,
-                rate.orElse(kafka || server.isPresent() ? DEFAULT_RATE_OF_KAFKA : DEFAULT_RATE));
+        if (!kafka && (brokers.isPresent() || brokerVersion.isPresent() || !brokerSettings.isEmpty() || brokerPauses > 0)) {
+            throw new UsageException("--brokers and the --broker-* options need --kafka");
+        }
+        if (!usesKafka() && (pauses > 0 || standbys.isPresent() || otherBuild.isPresent())) {
+            throw new UsageException("--pauses, --standbys and --upgrade-from need --kafka or --bootstrap-server:"
+                    + " an embedded log supports one instance");
+        }
+    }
+
+    private boolean usesKafka() {
+        return kafka || server.isPresent();
     }
 
     private LedgerLog open(DataDirectory data) throws IOException, InterruptedException {
         if (kafka) {
-            return KafkaLedgerLog.onLocalBroker(data.path());
+            String classPath = brokerVersion.isPresent()
+                    ? KafkaLauncher.classPath(brokerVersion.get(), console.home())
+                    : KafkaLauncher.classPath();
+            return KafkaLedgerLog.onLocalBrokers(data.path(), brokers.orElse(1), classPath, brokerSettings);
         }
         return server.<LedgerLog>map(address -> KafkaLedgerLog.on(address, data.path()))
                 .orElseGet(() -> new EmbeddedLedgerLog(data));
+    }
+
+    private void injectFaults(LedgerLog ledgerLog, Ledgers ledgers) throws IOException, InterruptedException {
+        List<Fault> schedule = Fault.schedule(Map.of(
+                Fault.Kind.KILL, (long) kills,
+                Fault.Kind.BROKER_RESTART, brokerRestarts(),
+                Fault.Kind.PAUSE, pauses,
+                Fault.Kind.BROKER_PAUSE, brokerPauses,
+                Fault.Kind.REPLACEMENT, otherBuild.isPresent() ? 2L * ledgerLog.ledgers() : 0));
+        try (var injector = new FaultInjector(console, ledgerLog, ledgers, Duration.ofSeconds(pauseSeconds), seed)) {
+            for (Fault fault : schedule) {
+                injector.inject(fault);
+            }
+        }
+    }
+
+    private long brokerRestarts() {
+        return kafka ? restarts.orElse(DEFAULT_RESTARTS) : 0;
+    }
+
+    private String faultSummary() {
+        return kills + " kills"
+                + (kafka ? " and " + brokerRestarts() + " restart(s) of the broker" : "")
+                + (pauses + brokerPauses > 0 ? ", with " + (pauses + brokerPauses) + " pause(s)," : "")
+                + (otherBuild.isPresent() ? " during an upgrade and its rollback" : "");
     }
 
     /** Returns an empty directory, since data from an earlier run could mask lost records. */
@@ -163,7 +243,7 @@ public final class ChaosJob extends Job {
         return data;
     }
 
-    private List<String> ledgerOptions(LedgerLog ledgerLog) {
+    private Ledgers.Commands commands(LedgerLog ledgerLog) {
         List<String> options = new ArrayList<>(
                 List.of("--seed=" + seed, "--accounts=" + accounts, "--workers=" + workers, "--progress-ms=100"));
         partitions
@@ -173,40 +253,13 @@ public final class ChaosJob extends Job {
         if (Launcher.isVerbose()) {
             options.add("--verbose");
         }
-        return options;
-    }
-
-    /**
-     * The schedule of ledger kills and broker restarts.
-     *
-     * @param rate payments produced per second
-     */
-    private record Schedule(long kills, long restarts, long seed, long rate) {
-
-        void execute(Ledgers ledgers, LedgerLog ledgerLog, Console console) throws IOException, InterruptedException {
-            SplittableRandom random = new SplittableRandom(seed);
-            List<String> pace = List.of("--payments", ENDLESS, "--rate", String.valueOf(rate));
-            ledgers.startMissing(pace);
-            long restarted = 0;
-            for (long number = 1; number <= kills; number++) {
-                ledgers.killOne(random, number + " of " + kills);
-                ledgers.startMissing(pace);
-                // Spread the restarts evenly between the kills.
-                while (ledgerLog.mayRestart() && restarted < (restarts + 1) * number / (kills + 1)) {
-                    restarted++;
-                    restart(ledgerLog, restarted % 2 == 1, restarted + " of " + restarts, console);
-                }
-            }
-        }
-
-        private static void restart(LedgerLog ledgerLog, boolean kill, String which, Console console)
-                throws IOException, InterruptedException {
-            long start = System.nanoTime();
-            ledgerLog.restart(kill);
-            console.printLine(
-                    "broker restart %s: %s, back after %.1f s",
-                    which, kill ? "killed with SIGKILL" : "shut down cleanly", (System.nanoTime() - start) / 1e9);
-        }
+        Map<String, String> all = new LinkedHashMap<>(settings);
+        standbys.ifPresent(count -> all.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, count.toString()));
+        return new Ledgers.Commands(
+                options,
+                rate.orElse(usesKafka() ? DEFAULT_RATE_OF_KAFKA : DEFAULT_RATE),
+                LedgerBuild.current(all),
+                otherBuild.map(LedgerBuild::other));
     }
 
     private static void delete(Path directory) throws IOException {

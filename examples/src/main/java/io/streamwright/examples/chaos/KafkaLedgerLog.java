@@ -1,7 +1,7 @@
 package io.streamwright.examples.chaos;
 
 import io.streamwright.examples.Console;
-import io.streamwright.examples.broker.LocalBroker;
+import io.streamwright.examples.broker.LocalCluster;
 import io.streamwright.examples.ledger.LedgerJob;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
@@ -11,21 +11,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Ledger topics on Kafka, shared by several ledger processes. Confined to the job's thread. */
 final class KafkaLedgerLog implements LedgerLog {
-    private static final int LEDGERS = 3;
+    static final int LEDGERS = 3;
     /** Two for each ledger. */
     private static final String PARTITIONS = "6";
 
     private final Path directory;
     private final String address;
-    private final Optional<LocalBroker> broker;
+    private final Optional<LocalCluster> cluster;
 
-    private KafkaLedgerLog(Path directory, String address, Optional<LocalBroker> broker) {
+    private KafkaLedgerLog(Path directory, String address, Optional<LocalCluster> cluster) {
         this.directory = directory;
         this.address = address;
-        this.broker = broker;
+        this.cluster = cluster;
     }
 
     /** Uses an existing cluster. The ledgers keep their state under {@code directory}. */
@@ -33,17 +34,22 @@ final class KafkaLedgerLog implements LedgerLog {
         return new KafkaLedgerLog(directory, address, Optional.empty());
     }
 
-    /** Starts a local broker, which is stopped on {@link #close}. */
-    static KafkaLedgerLog onLocalBroker(Path directory) throws IOException, InterruptedException {
-        LocalBroker broker = LocalBroker.start(directory.resolve("broker"), LocalBroker.ANY_PORT);
-        return new KafkaLedgerLog(directory, broker.address(), Optional.of(broker));
+    /** Starts local brokers, which are stopped on {@link #close}. */
+    static KafkaLedgerLog onLocalBrokers(Path directory, int brokers, String classPath, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        List<Path> directories = IntStream.rangeClosed(1, brokers)
+                .mapToObj(number -> directory.resolve(brokers == 1 ? "broker" : "broker-" + number))
+                .toList();
+        LocalCluster cluster = LocalCluster.start(directories, classPath, settings);
+        return new KafkaLedgerLog(directory, cluster.address(), Optional.of(cluster));
     }
 
     @Override
     public String place() {
-        return broker.isPresent()
-                ? "the data of a broker: examples/run broker --data " + directory.resolve("broker")
-                : address;
+        return cluster.map(ours -> ours.brokers().size() == 1
+                        ? "the data of a broker: examples/run broker --data " + directory.resolve("broker")
+                        : "the data of the brokers under " + directory)
+                .orElse(address);
     }
 
     @Override
@@ -70,19 +76,13 @@ final class KafkaLedgerLog implements LedgerLog {
     }
 
     @Override
-    public boolean mayRestart() {
-        return broker.isPresent();
+    public Optional<String> bootstrapServers() {
+        return Optional.of(address);
     }
 
     @Override
-    public void restart(boolean kill) throws IOException, InterruptedException {
-        LocalBroker ours = broker.orElseThrow();
-        if (kill) {
-            ours.kill();
-        } else {
-            ours.stop();
-        }
-        ours.restart();
+    public Optional<LocalCluster> cluster() {
+        return cluster;
     }
 
     @Override
@@ -96,6 +96,6 @@ final class KafkaLedgerLog implements LedgerLog {
 
     @Override
     public void close() {
-        broker.ifPresent(LocalBroker::close);
+        cluster.ifPresent(LocalCluster::close);
     }
 }

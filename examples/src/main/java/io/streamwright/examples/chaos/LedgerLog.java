@@ -1,6 +1,7 @@
 package io.streamwright.examples.chaos;
 
 import io.streamwright.examples.Console;
+import io.streamwright.examples.broker.LocalCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -26,18 +27,14 @@ interface LedgerLog extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Returns whether this job started the broker and may therefore restart it. */
-    default boolean mayRestart() {
-        return false;
+    /** Returns the brokers' addresses; empty for the embedded log. */
+    default Optional<String> bootstrapServers() {
+        return Optional.empty();
     }
 
-    /**
-     * Restarts the broker.
-     *
-     * @param kill whether to use SIGKILL instead of a clean shutdown
-     */
-    default void restart(boolean kill) throws IOException, InterruptedException {
-        throw new UnsupportedOperationException("cannot restart " + place());
+    /** Returns the cluster if this job started it, and may therefore disturb it. */
+    default Optional<LocalCluster> cluster() {
+        return Optional.empty();
     }
 
     /** Audits the topics after the ledgers have stopped, prints the findings and returns whether all passed. */

@@ -35,13 +35,14 @@ final class LedgerProcess implements AutoCloseable {
      *
      * @param directory the directory for the output file, {@code <name>.log}
      */
-    static LedgerProcess start(Path home, List<String> options, Path directory, String name) throws IOException {
+    static LedgerProcess start(Path home, LedgerBuild build, List<String> options, Path directory, String name) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_OPTIONS);
-        command.addAll(List.of("-Dstreamwright.home=" + home, "-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of("-Dstreamwright.home=" + home, "-cp", build.classPath()));
         command.addAll(List.of(Main.class.getName(), "ledger"));
         command.addAll(options);
+        command.addAll(build.options());
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         // A killed process leaves RocksDB's 15 MB native library behind. In a fixed directory, the next one replaces
         // it.
@@ -82,6 +83,10 @@ final class LedgerProcess implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    long pid() {
+        return process.pid();
     }
 
     boolean isAlive() {

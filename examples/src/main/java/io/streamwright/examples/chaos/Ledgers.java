@@ -5,52 +5,53 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** The ledger processes of a chaos run. Confined to the job's thread. */
 final class Ledgers implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration FINISH = Duration.ofMinutes(15);
+    /** A payment count large enough that no ledger finishes before it is killed. */
+    private static final String ENDLESS = "1000000000";
 
     private final Console console;
     private final LedgerLog ledgerLog;
-    private final List<String> options;
+    private final Commands commands;
     private final LedgerInspectors inspectors;
     private final Path directory;
     private final Map<Integer, LedgerProcess> running = new TreeMap<>();
+    /** The ledgers that use the other build. */
+    private final BitSet onOtherBuild = new BitSet();
+
     private int lastStarted;
 
     /**
-     * Creates the set without starting any process.
+     * Creates the set without starting any process. All start on the other build, if there is one.
      *
-     * @param options options for every process, in addition to {@link LedgerLog#optionsOf}
      * @param directory the directory for the processes' output files
      */
-    Ledgers(Console console, LedgerLog ledgerLog, List<String> options, LedgerInspectors inspectors, Path directory) {
+    Ledgers(Console console, LedgerLog ledgerLog, Commands commands, LedgerInspectors inspectors, Path directory) {
         this.console = console;
         this.ledgerLog = ledgerLog;
-        this.options = List.copyOf(options);
+        this.commands = commands;
         this.inspectors = inspectors;
         this.directory = directory;
+        onOtherBuild.set(0, ledgerLog.ledgers(), commands.other.isPresent());
     }
 
-    /**
-     * Starts the processes that are not running.
-     *
-     * @param pace the options that set the number and rate of payments
-     */
-    void startMissing(List<String> pace) throws IOException, InterruptedException {
+    /** Starts the processes that are not running. */
+    void startMissing() throws IOException, InterruptedException {
         boolean first = running.isEmpty();
         for (int number = 0; number < ledgerLog.ledgers(); number++) {
             if (!running.containsKey(number)) {
-                start(
-                        number,
-                        Stream.concat(pace.stream(), inspectors.optionsOf(number).stream())
-                                .toList());
+                List<String> more = new ArrayList<>(List.of("--payments", ENDLESS, "--rate", String.valueOf(commands.rate)));
+                more.addAll(inspectors.optionsOf(number));
+                start(number, more);
             }
             if (first && ledgerLog.ledgers() > 1) {
                 awaitWork(number); // it creates the topics that the others need
@@ -61,12 +62,39 @@ final class Ledgers implements AutoCloseable {
 
     private LedgerProcess start(int number, List<String> more) throws IOException {
         List<String> all = new ArrayList<>(ledgerLog.optionsOf(number));
-        all.addAll(options);
+        all.addAll(commands.options);
         all.addAll(more);
-        LedgerProcess started = LedgerProcess.start(console.home(), all, directory, "ledger-" + (number + 1));
+        LedgerProcess started =
+                LedgerProcess.start(console.home(), buildOf(number), all, directory, "ledger-" + (number + 1));
         running.put(number, started);
         lastStarted = number;
         return started;
+    }
+
+    private LedgerBuild buildOf(int number) {
+        return onOtherBuild.get(number) ? commands.other.orElseThrow() : commands.current;
+    }
+
+    /** Ends a ledger, starts it with the same state on the build that it did not use, and returns that build. */
+    LedgerBuild switchBuild(int number, boolean kill) throws IOException, InterruptedException {
+        if (kill) {
+            process(number).kill();
+            remove(number);
+        } else {
+            stop(number);
+        }
+        onOtherBuild.flip(number);
+        startMissing();
+        return buildOf(number);
+    }
+
+    long pidOf(int number) {
+        return process(number).pid();
+    }
+
+    private void remove(int number) {
+        process(number).close();
+        running.remove(number);
     }
 
     /** Kills either the newest process during its startup, or a random one while it is processing. */
@@ -107,6 +135,14 @@ final class Ledgers implements AutoCloseable {
         }
     }
 
+    /** Waits until every process has reported progress, and checks that none has ended since. */
+    void awaitWork() throws InterruptedException {
+        for (int number : running.keySet()) {
+            awaitWork(number);
+        }
+        requireAllAlive("the next fault");
+    }
+
     private void awaitWork(int number) throws InterruptedException {
         requireAlive(process(number).awaitWork(TIMEOUT), number, "it started processing");
     }
@@ -114,20 +150,22 @@ final class Ledgers implements AutoCloseable {
     /** Shuts each process down cleanly once it has reported progress. */
     void stopAll() throws InterruptedException {
         for (int number : List.copyOf(running.keySet())) {
-            awaitWork(number);
-            LedgerProcess ledger = process(number);
-            if (!ledger.stop()) {
-                throw new IllegalStateException(
-                        "ledger " + (number + 1) + " did not stop cleanly: " + ledger.lastOutput());
-            }
-            running.remove(number);
-            ledger.close();
+            stop(number);
         }
     }
 
+    private void stop(int number) throws InterruptedException {
+        awaitWork(number);
+        LedgerProcess ledger = process(number);
+        if (!ledger.stop()) {
+            throw new IllegalStateException("ledger " + (number + 1) + " did not stop cleanly: " + ledger.lastOutput());
+        }
+        remove(number);
+    }
+
     /** Runs one ledger on the remaining payments, and returns whether it exited with code 0. */
-    boolean finish(List<String> pace) throws IOException, InterruptedException {
-        LedgerProcess ledger = start(0, pace);
+    boolean finish() throws IOException, InterruptedException {
+        LedgerProcess ledger = start(0, List.of("--payments", "1"));
         int exitCode = ledger.awaitEnd(FINISH);
         console.printLine(
                 "the ledger finished with exit code %d, %.1f s after its start", exitCode, ledger.ageSeconds());
@@ -142,4 +180,13 @@ final class Ledgers implements AutoCloseable {
         running.values().forEach(LedgerProcess::close);
         running.clear();
     }
+
+    /**
+     * How the ledgers are started.
+     *
+     * @param options options for every process, in addition to {@link LedgerLog#optionsOf}
+     * @param rate payments produced per second
+     * @param other the build from which a rolling upgrade starts
+     */
+    record Commands(List<String> options, long rate, LedgerBuild current, Optional<LedgerBuild> other) {}
 }

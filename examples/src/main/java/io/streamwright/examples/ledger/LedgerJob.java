@@ -13,9 +13,12 @@ import io.streamwright.examples.WatchedApp;
 import io.streamwright.log.LogClient;
 import io.streamwright.runtime.AppProgress;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -37,6 +40,9 @@ public final class LedgerJob extends Job {
     public static final List<String> AUDITED_TOPICS = Stream.concat(
                     LedgerTopology.TOPICS.stream(), Stream.of(LedgerTopology.BALANCES_CHANGELOG))
             .toList();
+
+    /** The topic that receives most of the ledger's results. */
+    public static final String OUTPUT_TOPIC = LedgerTopology.ACCEPTED;
 
     /** The last line printed after a clean shutdown on a stop signal. */
     public static final String STOPPED = "stopped; run it again to resume";
@@ -70,6 +76,9 @@ public final class LedgerJob extends Job {
             description = "Only share the work of a ledger on the same brokers, until Ctrl-C. Use a separate --data.")
     boolean join;
 
+    @Option(names = "--set", paramLabel = "NAME=VALUE", description = "A setting of the application; repeatable.")
+    Map<String, String> overrides = new LinkedHashMap<>();
+
     @Mixin
     AppOptions options = new AppOptions();
 
@@ -88,11 +97,9 @@ public final class LedgerJob extends Job {
         try (StopSignal stop = StopSignal.ofProcess();
                 Inspection inspection = options.inspection(console);
                 LogClient log = data.openLog("ledger")) {
-            Supplier<WatchedApp> start = () -> WatchedApp.start(
-                    LedgerTopology.topology(),
-                    data.settings(LedgerTopology.APPLICATION_ID, options.workers()),
-                    progress,
-                    inspection);
+            Properties settings = data.settings(LedgerTopology.APPLICATION_ID, options.workers());
+            settings.putAll(overrides);
+            Supplier<WatchedApp> start = () -> WatchedApp.start(LedgerTopology.topology(), settings, progress, inspection);
             if (join) {
                 share(log, data, start, progress, stop);
                 console.printLine(STOPPED);

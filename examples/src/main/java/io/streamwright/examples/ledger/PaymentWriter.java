@@ -20,17 +20,21 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
 final class PaymentWriter implements AutoCloseable {
     private static final String WRITER_ID = "ledger-payments";
     private static final long MAX_BATCH = 10_000;
-    private static final long BATCHES_PER_SECOND = 20;
+    private static final long MAX_BATCHES_PER_SECOND = 20;
+    /** A commit costs the brokers a marker in every partition, so more partitions get fewer, larger batches. */
+    private static final long MARKERS_PER_SECOND = 128;
 
     private final TopicWriter<Integer, Payment> writer;
     private final Payments payments;
     private final long perSecond;
+    private final long batchesPerSecond;
     private long written;
 
-    private PaymentWriter(TopicWriter<Integer, Payment> writer, Payments payments, long perSecond) {
+    private PaymentWriter(TopicWriter<Integer, Payment> writer, Payments payments, long perSecond, int partitions) {
         this.writer = writer;
         this.payments = payments;
         this.perSecond = perSecond;
+        this.batchesPerSecond = Math.max(1, Math.min(MAX_BATCHES_PER_SECOND, MARKERS_PER_SECOND / partitions));
     }
 
     /**
@@ -42,7 +46,8 @@ final class PaymentWriter implements AutoCloseable {
     static PaymentWriter open(LogClient log, Payments payments, long perSecond) {
         TopicWriter<Integer, Payment> writer = TopicWriter.open(
                 log, LedgerTopology.PAYMENTS, new IntegerSerializer(), new PaymentSerializer(), WRITER_ID);
-        PaymentWriter opened = new PaymentWriter(writer, payments, perSecond);
+        int partitions = log.topics().describe(LedgerTopology.PAYMENTS).orElseThrow().partitions();
+        PaymentWriter opened = new PaymentWriter(writer, payments, perSecond, partitions);
         writer.committedPosition().map(LedgerPosition::parse).ifPresent(opened::resumeFrom);
         return opened;
     }
@@ -87,7 +92,7 @@ final class PaymentWriter implements AutoCloseable {
         Pace pace = new Pace(perSecond);
         long batch = perSecond == Pace.UNLIMITED
                 ? MAX_BATCH
-                : Math.min(MAX_BATCH, Math.max(1, perSecond / BATCHES_PER_SECOND));
+                : Math.min(MAX_BATCH, Math.max(1, perSecond / batchesPerSecond));
         while (written < total) {
             long end = Math.min(total, written + batch);
             for (long id = written; id < end; id++) {

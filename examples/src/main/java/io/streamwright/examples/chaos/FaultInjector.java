@@ -1,0 +1,125 @@
+package io.streamwright.examples.chaos;
+
+import io.streamwright.examples.Console;
+import io.streamwright.examples.broker.LocalBroker;
+import io.streamwright.examples.broker.LocalCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/** Injects faults into the running ledgers and their brokers. Confined to the job's thread. */
+final class FaultInjector implements AutoCloseable {
+    private final Console console;
+    private final LedgerLog ledgerLog;
+    private final Ledgers ledgers;
+    private final Duration pauseLength;
+    private final SplittableRandom random;
+    private @Nullable OutputWatch output;
+
+    FaultInjector(Console console, LedgerLog ledgerLog, Ledgers ledgers, Duration pauseLength, long seed) {
+        this.console = console;
+        this.ledgerLog = ledgerLog;
+        this.ledgers = ledgers;
+        this.pauseLength = pauseLength;
+        this.random = new SplittableRandom(seed);
+    }
+
+    /** Injects a fault, and starts or resumes the process that it hit. */
+    void inject(Fault fault) throws IOException, InterruptedException {
+        switch (fault.kind()) {
+            case KILL -> {
+                ledgers.killOne(random, fault.which());
+                ledgers.startMissing();
+            }
+            case BROKER_RESTART -> restartBroker(fault);
+            case PAUSE -> pauseLedger(fault);
+            case BROKER_PAUSE -> pauseBroker(fault);
+            case REPLACEMENT -> replaceLedger(fault);
+        }
+    }
+
+    private void restartBroker(Fault fault) throws IOException, InterruptedException {
+        int index = chooseBroker();
+        LocalBroker broker = cluster().brokers().get(index);
+        boolean kill = fault.number() % 2 == 1;
+        long start = System.nanoTime();
+        if (kill) {
+            broker.kill();
+        } else {
+            broker.stop();
+        }
+        broker.restart();
+        console.printLine(
+                "broker restart %s: %s%s, back after %.1f s",
+                fault.which(),
+                cluster().brokers().size() == 1 ? "" : "broker " + (index + 1) + " ",
+                kill ? "killed with SIGKILL" : "shut down cleanly",
+                (System.nanoTime() - start) / 1e9);
+    }
+
+    /** Returns the index of a broker, once the others can do without it. */
+    private int chooseBroker() throws InterruptedException {
+        int brokers = cluster().brokers().size();
+        if (brokers == 1) {
+            return 0;
+        }
+        cluster().awaitReplicas();
+        return random.nextInt(brokers);
+    }
+
+    private LocalCluster cluster() {
+        return ledgerLog.cluster().orElseThrow();
+    }
+
+    /** Spares the first ledger, which writes the payments. */
+    private void pauseLedger(Fault fault) throws InterruptedException {
+        int number = 1 + random.nextInt(ledgerLog.ledgers() - 1);
+        pause("pause " + fault.which() + ": ledger " + (number + 1), ledgers.pidOf(number));
+    }
+
+    private void pauseBroker(Fault fault) throws InterruptedException {
+        int index = chooseBroker();
+        pause(
+                "broker pause " + fault.which() + ": broker " + (index + 1),
+                cluster().brokers().get(index).pid());
+    }
+
+    private void pause(String what, long pid) throws InterruptedException {
+        awaitWork();
+        ProcessPause.pause(pid, pauseLength);
+        report(what + " stopped for " + pauseLength.toSeconds() + " s");
+    }
+
+    /** Alternates between a clean stop and a kill, so that every ledger meets both. */
+    private void replaceLedger(Fault fault) throws IOException, InterruptedException {
+        int number = (int) ((fault.number() - 1) % ledgerLog.ledgers());
+        boolean kill = fault.number() % 2 == 0;
+        awaitWork();
+        LedgerBuild build = ledgers.switchBuild(number, kill);
+        report("replacement " + fault.which() + ": ledger " + (number + 1) + " "
+                + (kill ? "killed with SIGKILL" : "shut down cleanly") + ", and started on " + build.name());
+    }
+
+    private void report(String what) throws InterruptedException {
+        console.printLine(
+                "%s; the longest gap in a partition's output was %.1f s",
+                what, awaitWork().toMillis() / 1e3);
+    }
+
+    /** Waits until all ledgers run and all partitions get output; returns the longest gap since the last call. */
+    private Duration awaitWork() throws InterruptedException {
+        ledgers.awaitWork();
+        if (output == null) {
+            output = new OutputWatch(ledgerLog.bootstrapServers().orElseThrow());
+        }
+        return output.awaitOutput();
+    }
+
+    @Override
+    public void close() {
+        if (output != null) {
+            output.close();
+        }
+    }
+}
