@@ -33,10 +33,12 @@ final class BrokerSettings {
     private static final long DEFAULT_DELETE_RETENTION_MS = 86_400_000;
 
     private final Admin admin;
+    private final NewTopics newTopics;
     private final AtomicBoolean refusalTold = new AtomicBoolean();
 
-    BrokerSettings(Admin admin) {
+    BrokerSettings(Admin admin, NewTopics newTopics) {
         this.admin = admin;
+        this.newTopics = newTopics;
     }
 
     /** Returns a setting of an arbitrary broker, assuming that all agree; empty if it cannot be read. */
@@ -89,7 +91,7 @@ final class BrokerSettings {
 
     private Optional<Config> ofTopic(String topic) {
         try {
-            return Optional.of(settings(ConfigResource.Type.TOPIC, topic));
+            return Optional.of(newTopics.ask(topic, () -> settings(ConfigResource.Type.TOPIC, topic)));
         } catch (TopicAuthorizationException refused) {
             if (refusalTold.compareAndSet(false, true)) {
                 LOG.warn(

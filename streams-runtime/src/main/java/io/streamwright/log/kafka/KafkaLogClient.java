@@ -77,6 +77,7 @@ final class KafkaLogClient implements LogClient {
         this.clock = clock;
         this.admin = admin;
         this.ends = new TransactionEnds(admin, clock);
+        NewTopics newTopics = new NewTopics(clock);
         this.topics = new KafkaTopics(
                 admin,
                 new ConnectionCheck(
@@ -86,7 +87,8 @@ final class KafkaLogClient implements LogClient {
                                 admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeoutMs))
                                         .clusterId()),
                         clock),
-                new BrokerSettings(admin),
+                new BrokerSettings(admin, newTopics),
+                newTopics,
                 AclFailures.of(settings.admin()),
                 settings.replicationFactor(),
                 ends,

@@ -56,6 +56,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
@@ -73,6 +74,7 @@ record KafkaTopics(
         Admin admin,
         ConnectionCheck contact,
         BrokerSettings settings,
+        NewTopics newTopics,
         AclFailures acls,
         Optional<Short> replicationFactor,
         TransactionEnds ends,
@@ -140,7 +142,10 @@ record KafkaTopics(
 
     private TopicDescription description(DescribeTopicsResult response, String topic) {
         try {
-            TopicDescription description = await(response.topicNameValues(), topic);
+            TopicDescription description = newTopics.ask(
+                    topic,
+                    () -> await(response.topicNameValues(), topic),
+                    () -> await(admin.describeTopics(Set.of(topic)).topicNameValues(), topic));
             seenPartitionCounts.put(topic, description.partitions().size());
             return description;
         } catch (UnknownTopicOrPartitionException none) {
@@ -172,12 +177,16 @@ record KafkaTopics(
                 new NewTopic(spec.name(), Optional.of(spec.partitions()), replicationFactor).configs(spec.config());
         try {
             await(admin.createTopics(Set.of(topic)).all());
+        } catch (TopicExistsException byAnotherInstance) {
+            newTopics.created(spec.name());
+            throw byAnotherInstance;
         } catch (TopicAuthorizationException refused) {
             throw acls.explainTopic(refused, AclOperation.CREATE, Set.of(spec.name()));
         }
         awaitMetadata(
                 () -> hasLeaders(spec),
                 "topic " + spec.name() + " was created, but not all of its partitions have a leader");
+        newTopics.created(spec.name());
     }
 
     @Override
@@ -207,6 +216,7 @@ record KafkaTopics(
 
     @Override
     public void delete(String topic) {
+        newTopics.deleted(topic);
         try {
             await(admin.deleteTopics(Set.of(topic)).all());
         } catch (TopicAuthorizationException refused) {
@@ -285,8 +295,8 @@ record KafkaTopics(
     @Override
     public boolean mayReadAndWrite(String topic) {
         DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
-        Set<AclOperation> allowed = await(
-                        admin.describeTopics(Set.of(topic), options).topicNameValues(), topic)
+        Set<AclOperation> allowed = newTopics
+                .ask(topic, () -> await(admin.describeTopics(Set.of(topic), options).topicNameValues(), topic))
                 .authorizedOperations();
         return allowed == null || allowed.containsAll(Set.of(AclOperation.READ, AclOperation.WRITE));
     }

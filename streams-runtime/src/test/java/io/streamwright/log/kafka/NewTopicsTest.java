@@ -1,0 +1,83 @@
+package io.streamwright.log.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.DefaultKafkaClientSupplier;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.DescribeConfigsResult;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsResult;
+import org.apache.kafka.clients.admin.ForwardingAdmin;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.internals.KafkaFutureImpl;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("broker")
+final class NewTopicsTest {
+    private static final TopicSpec TOPIC = new TopicSpec("new-topic", 2, Map.of("retention.ms", "-1"));
+
+    @Test
+    void brokerHasNotLearnedOfACreatedTopic_topicIsStillFound() {
+        var clients = new DefaultKafkaClientSupplier() {
+            @Override
+            public Admin getAdmin(Map<String, Object> config) {
+                return new LaggingAdmin(config);
+            }
+        };
+        try (LogClient log = Logs.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients))) {
+            log.topics().create(TOPIC);
+
+            assertThat(log.topics().describe(TOPIC.name())).contains(TOPIC);
+            assertThat(log.topics().partitionCounts(Set.of(TOPIC.name()))).containsEntry(TOPIC.name(), 2);
+            assertThat(log.topics().mayReadAndWrite(TOPIC.name())).isTrue();
+
+            log.topics().delete(TOPIC.name());
+            assertThat(log.topics().describe(TOPIC.name())).isEmpty();
+        }
+    }
+
+    /** Answers every other request like a broker that does not know the topic yet. */
+    private static final class LaggingAdmin extends ForwardingAdmin {
+        private final AtomicInteger requests = new AtomicInteger();
+
+        LaggingAdmin(Map<String, Object> config) {
+            super(config);
+        }
+
+        @Override
+        public DescribeTopicsResult describeTopics(TopicCollection topics, DescribeTopicsOptions options) {
+            return lags()
+                    ? new DescribeTopicsResult(null, Map.of(TOPIC.name(), unknown())) {}
+                    : super.describeTopics(topics, options);
+        }
+
+        @Override
+        public DescribeConfigsResult describeConfigs(Collection<ConfigResource> topics, DescribeConfigsOptions options) {
+            return lags()
+                    ? new DescribeConfigsResult(Map.of(topics.iterator().next(), unknown())) {}
+                    : super.describeConfigs(topics, options);
+        }
+
+        private boolean lags() {
+            return requests.getAndIncrement() % 2 == 0;
+        }
+
+        private static <T> KafkaFuture<T> unknown() {
+            var response = new KafkaFutureImpl<T>();
+            response.completeExceptionally(new UnknownTopicOrPartitionException("not yet"));
+            return response;
+        }
+    }
+}
