@@ -16,6 +16,12 @@ final class Pace {
         this.perSecond = perSecond;
     }
 
+    /** Returns how many records the writer is behind its rate; zero if it is unlimited. */
+    long overdue() {
+        long due = (long) ((double) (System.nanoTime() - startNanos) / NANOS_PER_SECOND * perSecond);
+        return Math.max(0, due - written);
+    }
+
     /** Counts written records, and sleeps as long as needed to stay within the rate. */
     void wrote(long count) throws InterruptedException {
         written += count;

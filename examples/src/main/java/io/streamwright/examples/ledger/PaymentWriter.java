@@ -90,10 +90,9 @@ final class PaymentWriter implements AutoCloseable {
      */
     void writeUpTo(long total, LongPredicate shouldContinue) throws InterruptedException {
         Pace pace = new Pace(perSecond);
-        long batch = perSecond == Pace.UNLIMITED
-                ? MAX_BATCH
-                : Math.min(MAX_BATCH, Math.max(1, perSecond / batchesPerSecond));
+        long minBatch = perSecond == Pace.UNLIMITED ? MAX_BATCH : Math.max(1, perSecond / batchesPerSecond);
         while (written < total) {
+            long batch = Math.min(MAX_BATCH, Math.max(minBatch, pace.overdue())); // slow commits keep the rate
             long end = Math.min(total, written + batch);
             for (long id = written; id < end; id++) {
                 Payment payment = payments.payment(id);
