@@ -1,5 +1,9 @@
 package io.streamwright.examples.chaos;
 
+import static io.streamwright.examples.chaos.Fault.Kind.BROKER_PAUSE;
+import static io.streamwright.examples.chaos.Fault.Kind.BROKER_RESTART;
+import static io.streamwright.examples.chaos.Fault.Kind.KILL;
+import static io.streamwright.examples.chaos.Fault.Kind.PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.examples.CommandLine;
@@ -7,11 +11,15 @@ import io.streamwright.examples.CommandLine.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(180)
 @Tag("process")
@@ -41,6 +49,26 @@ final class ChaosJobTest {
         assertThat(outcome.err().lines())
                 .containsExactly("chaos: data directory " + home + " is not empty; chaos needs an empty one");
         assertThat(outcome.exitCode()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--brokers=3, need --kafka",
+        "--broker-pauses=1, need --kafka",
+        "--pauses=1, an embedded log supports one instance",
+        "--upgrade-from=old.jar, an embedded log supports one instance",
+        "--kafka --broker-version=../3.9, is not a version of Kafka"
+    })
+    void optionThatCannotApply_isRefused(String options, String reason) {
+        Outcome outcome = CommandLine.run(home, ("chaos " + options).split(" ", -1));
+        assertThat(outcome.err()).contains(reason);
+        assertThat(outcome.exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void severalKindsOfFaults_areEachSpreadOverTheRun() {
+        List<Fault> schedule = Fault.schedule(Map.of(KILL, 3L, BROKER_RESTART, 1L, PAUSE, 2L, BROKER_PAUSE, 0L));
+        assertThat(schedule).extracting(Fault::kind).containsExactly(KILL, PAUSE, KILL, BROKER_RESTART, PAUSE, KILL);
     }
 
     @Test
