@@ -135,7 +135,7 @@ final class Engine {
                 resources,
                 upstream,
                 events,
-                topics::outputPartitions);
+                topics.outputLookup());
     }
 
     /**

@@ -20,12 +20,6 @@ final class PausedInputs {
         this.reader = reader;
     }
 
-    /** Pauses the partitions immediately. */
-    void pauseAll(Set<TopicPartition> partitions) {
-        partitions.forEach(partition -> want(partition, false));
-        apply();
-    }
-
     /** Marks a partition to be resumed if {@code wanted} is true, or else paused. Takes effect with {@link #apply}. */
     void want(TopicPartition partition, boolean wanted) {
         if (wanted && paused.remove(partition)) {

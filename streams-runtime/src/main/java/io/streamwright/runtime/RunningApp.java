@@ -27,6 +27,9 @@ import io.streamwright.runtime.topics.TopicWatcher;
 import io.streamwright.store.rocksdb.DiskSpaceWait;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopologyNode;
 import io.streamwright.transaction.RetryPolicy;
 import java.time.Duration;
 import java.util.HashSet;
@@ -99,6 +102,7 @@ final class RunningApp {
         run(
                 "create the internal topics",
                 () -> topics.createMissing(layout.current().internalTopics()));
+        topics.lookUpOutputs(fixedOutputs(services.topology(), config));
         this.membership = call("join the group", () -> log.join(member.options(), participant));
         cleanup.add(() -> leaveGroup(remainsInGroup.getAsBoolean()));
         if (config.bootstrapServers().startsWith("memory:")
@@ -244,6 +248,19 @@ final class RunningApp {
         } else {
             membership.close();
         }
+    }
+
+    private static Set<String> fixedOutputs(Blueprint topology, StreamsConfig config) {
+        Set<String> outputs = new HashSet<>();
+        Optional.ofNullable(config.deadLetterQueueTopic()).ifPresent(outputs::add);
+        for (SubTopology part : topology.subTopologies()) {
+            for (TopologyNode node : part.nodes()) {
+                if (node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {
+                    outputs.add(fixed.topic().resolve(config.getString(StreamsConfig.APPLICATION_ID_CONFIG)));
+                }
+            }
+        }
+        return outputs;
     }
 
     private String threadName(String role) {

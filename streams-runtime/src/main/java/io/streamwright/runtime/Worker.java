@@ -6,6 +6,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Mailbox;
 import io.streamwright.metrics.MetricGroup;
@@ -74,6 +75,7 @@ final class Worker {
     private final String name;
     private final Engine engine;
     private final LogReader reader;
+    private final WorkerInput input;
     private final Restorer restorer;
     private final AppServices services;
     private final WorkerSettings settings;
@@ -116,6 +118,7 @@ final class Worker {
      */
     private long roundStartMs;
 
+    private boolean tasksChanged;
     private boolean busy;
     private boolean ready;
     private boolean closing;
@@ -132,6 +135,7 @@ final class Worker {
         this.services = engine.services();
         this.settings = services.settings().workers();
         this.reader = engine.log().openReader(ReaderOptions.DEFAULT);
+        this.input = new WorkerInput(reader, new PartitionLookups(engine.log()));
         this.restorer = engine.createRestorer();
         this.loop = new RunLoop(name, services.supervisor());
         this.paused = new PausedInputs(reader);
@@ -164,9 +168,7 @@ final class Worker {
             handOver(id);
             return;
         }
-        assignReader();
         open(spec);
-        paused.pauseAll(spec.inputs().keySet());
         arriving.add(id);
     }
 
@@ -250,23 +252,27 @@ final class Worker {
      */
     void start() {
         busy = true;
-        assignReader();
         assigned.values().forEach(this::open);
-        // nothing is read before a task has restored and sought its offsets
-        paused.pauseAll(byInput.keySet());
+        applyTaskChanges();
     }
 
-    private void assignReader() {
-        reader.assign(assigned.values().stream()
-                .flatMap(task -> task.inputs().keySet().stream())
-                .toList());
+    /**
+     * Updates the round and the reader's assignment, once for all tasks that have come or gone. {@link #read} pauses a
+     * new task's partitions until it runs.
+     */
+    private void applyTaskChanges() {
+        if (tasksChanged) {
+            tasksChanged = false;
+            round = List.copyOf(tasks.values());
+            reader.assign(byInput.keySet());
+        }
     }
 
     private void open(TaskSpec spec) {
         TaskId id = spec.id();
         Task task = engine.createTask(
                 spec,
-                new WorkerInput(reader),
+                input,
                 restorer,
                 event -> mailbox.post(() -> ifOpen(id, open -> open.on(event, nowMs()))));
         ScheduledTask scheduled;
@@ -281,7 +287,7 @@ final class Worker {
             throw e;
         }
         tasks.put(id, scheduled);
-        round = List.copyOf(tasks.values());
+        tasksChanged = true;
         services.localTasks().opened(task.view());
         services.board().opened(new StatusBoard.OpenTask(spec, name, task.watch()));
         spec.inputs().keySet().forEach(partition -> byInput.put(partition, scheduled));
@@ -333,6 +339,7 @@ final class Worker {
         for (ScheduledTask scheduled : round) {
             report(scheduled, nowMs);
         }
+        engine.offsetHistory().saveIfDue();
         handOver();
         reportReady();
         if (ready && arriving.isEmpty()) {
@@ -403,6 +410,7 @@ final class Worker {
                 handOver(id);
             }
         }
+        applyTaskChanges();
     }
 
     private void handOver(TaskId id) {
@@ -412,15 +420,14 @@ final class Worker {
         if (next == null || spec == null) {
             throw new IllegalStateException("worker " + name + " has no task " + id + " to hand over");
         }
-        leaving.values().removeIf(Deque::isEmpty);
-        assignReader();
+        leaving.computeIfPresent(id, (any, rest) -> rest.isEmpty() ? null : rest);
         next.accept(spec);
     }
 
     private void forget(TaskId id) {
         ScheduledTask scheduled = Objects.requireNonNull(tasks.remove(id));
-        round = List.copyOf(tasks.values());
-        byInput.values().removeIf(other -> other == scheduled);
+        tasksChanged = true;
+        spec(id).inputs().keySet().forEach(byInput::remove);
         paused.forget(spec(id).inputs().keySet());
         services.board().moved(id);
         scheduled.meter().close();
@@ -457,6 +464,7 @@ final class Worker {
         long start = meter.now();
         boolean any = mailbox.drain(Runnable::run);
         meter.committing(start);
+        applyTaskChanges();
         return any;
     }
 
@@ -603,8 +611,9 @@ final class Worker {
     void close() {
         List<Runnable> steps = new ArrayList<>();
         steps.add(commits::close);
-        tasks().forEach(task -> steps.add(task::close));
-        round.forEach(scheduled -> steps.add(scheduled.meter()::close));
+        // Not the round, which lacks the latest tasks if opening one of them failed.
+        tasks.values().forEach(scheduled -> steps.add(scheduled.task()::close));
+        tasks.values().forEach(scheduled -> steps.add(scheduled.meter()::close));
         steps.add(restorer::close);
         steps.add(reader::close);
         steps.add(() -> meter.report(WorkerMeter.State.DEAD));

@@ -1,6 +1,7 @@
 package io.streamwright.task;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.metrics.MetricGroup;
@@ -37,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
@@ -508,6 +510,11 @@ final class RecordPipeline implements TransactionParticipant {
     public void closeProcessors() {
         restoringFeeds.forEach(StoreFeed::close);
         graph.close();
+    }
+
+    @Override
+    public Future<?> prepareRewind(Map<TopicPartition, OffsetAndMetadata> committed) {
+        return inputs.startOffsets().prepare(Sets.difference(inputs(), committed.keySet()));
     }
 
     @Override

@@ -168,7 +168,7 @@ public final class Task {
                     id,
                     new InputQueues(queues, settings.maxIdleMs()),
                     new StartOffsets(
-                            resources.log().topics(),
+                            input.lookups(),
                             definition.offsetResets(),
                             definition.requireNeverCommitted(),
                             environment.clock()),

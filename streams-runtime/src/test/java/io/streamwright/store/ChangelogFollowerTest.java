@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
@@ -196,6 +198,54 @@ final class ChangelogFollowerTest {
         log.committed(source, 1);
 
         assertThat(reopen(Role.RESTORE)).containsExactly("x");
+    }
+
+    @Test
+    void standbyOfASourceTableWhoseActiveTaskAlwaysCommits_followsTheLastCommit() {
+        TopicPartition source = useSourceTopicWithThreeRows();
+        log.committed(source, 1).offsetsArePending = true;
+        try (TaskStores stores = setup.open();
+                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+            assertThat(keys(stores)).containsExactly("x");
+
+            log.committed(source, 2);
+            clock.advance(Duration.ofSeconds(1));
+            follower.step(Duration.ZERO);
+            drain(follower);
+
+            assertThat(keys(stores)).containsExactly("x", "y");
+        }
+    }
+
+    @Test
+    void sourceTableAheadByACommitWithoutMarkers_isNotRebuilt() {
+        TopicPartition source = useSourceTopicWithThreeRows();
+        log.committed(source, 3);
+        reopen(Role.RESTORE);
+
+        log.beforeLastCommit.put(source, new OffsetAndMetadata(1));
+
+        assertThat(reopen(Role.STANDBY)).containsExactly("x", "y", "z");
+    }
+
+    @Test
+    void standbyChangelogWithoutALeader_holdsUpNoOtherStore() {
+        setup.logged(TaskSetup.strings(StoreLocation.IN_MEMORY, "other"));
+        log.leaderless.put(TaskSetup.changelogOf("other"), new CompletableFuture<>());
+        changelog.record("c", "1");
+        try (TaskStores stores = setup.open();
+                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+            assertThat(keys(stores)).containsExactly("a", "b", "c");
+            assertThat(follower.isCaughtUp()).isFalse();
+        }
+    }
+
+    private TopicPartition useSourceTopicWithThreeRows() {
+        TopicPartition source = new TopicPartition("input", 1);
+        setup = new TaskSetup(directory.resolve("source"))
+                .with(new TaskStore(TaskSetup.strings(StoreLocation.PERSISTENT, STORE), Optional.of(source), false));
+        log.partition(source).record("x", "1").record("y", "1").record("z", "1");
+        return source;
     }
 
     @Test

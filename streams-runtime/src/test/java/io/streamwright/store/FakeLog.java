@@ -9,6 +9,7 @@ import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
+import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
@@ -25,12 +26,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 
 /** A log that holds what a test puts there, offset by offset. */
 final class FakeLog implements LogClient {
@@ -40,6 +44,22 @@ final class FakeLog implements LogClient {
 
     Uuid topicId = new Uuid(1, 1);
     OptionalLong tombstoneRetentionMs = OptionalLong.empty();
+
+    /** Runs the blocking calls; a test may queue them instead. */
+    Executor calls = Runnable::run;
+
+    /** The results of offset lookups for partitions that have no leader. */
+    final Map<TopicPartition, CompletableFuture<Long>> leaderless = new HashMap<>();
+
+    /** Whether a transaction with offsets is undecided. */
+    boolean offsetsArePending;
+
+    /** The offsets of a decided commit whose markers are not written yet; only a stable fetch waits for them. */
+    final Map<TopicPartition, OffsetAndMetadata> beforeLastCommit = new HashMap<>();
+
+    int requests;
+    int readersOpened;
+    int readersClosed;
 
     FakeLog recordsPerPoll(int records) {
         recordsPerPoll = records;
@@ -109,7 +129,13 @@ final class FakeLog implements LogClient {
 
     @Override
     public LogReader openReader(ReaderOptions options) {
+        readersOpened++;
         return new Reader();
+    }
+
+    @Override
+    public Executor blockingCalls() {
+        return calls;
     }
 
     @Override
@@ -158,11 +184,13 @@ final class FakeLog implements LogClient {
 
         @Override
         public Map<String, Uuid> topicIds(Collection<String> topics) {
+            requests++;
             return Maps.toMap(topics, topic -> topicId);
         }
 
         @Override
         public OptionalLong tombstoneRetentionMs(String topic) {
+            requests++;
             return tombstoneRetentionMs;
         }
 
@@ -176,7 +204,16 @@ final class FakeLog implements LogClient {
             throw new UnsupportedOperationException();
         }
 
+        @Override
+        public Map<TopicPartition, CompletableFuture<Long>> requestOffsets(
+                Collection<TopicPartition> asked, OffsetQuery query) {
+            var results = new HashMap<>(LogTopics.super.requestOffsets(asked, query));
+            results.replaceAll(leaderless::getOrDefault);
+            return results;
+        }
+
         private Map<TopicPartition, Long> offsets(Collection<TopicPartition> asked, Function<Partition, Long> offset) {
+            requests++;
             return asked.stream()
                     .collect(Collectors.toMap(partition -> partition, name -> offset.apply(partition(name))));
         }
@@ -184,12 +221,17 @@ final class FakeLog implements LogClient {
         @Override
         public Map<TopicPartition, OffsetAndMetadata> committedOffsets(
                 String groupId, Collection<TopicPartition> asked) {
+            if (offsetsArePending) {
+                throw new UnstableOffsetCommitException("a transaction is undecided");
+            }
             return asked.stream().filter(committed::containsKey).collect(Collectors.toMap(p -> p, committed::get));
         }
 
         @Override
         public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
-            return Map.copyOf(committed);
+            Map<TopicPartition, OffsetAndMetadata> last = new HashMap<>(committed);
+            last.putAll(beforeLastCommit);
+            return last;
         }
 
         @Override
@@ -275,6 +317,7 @@ final class FakeLog implements LogClient {
 
         @Override
         public void close() {
+            readersClosed++;
             positions.clear();
         }
     }

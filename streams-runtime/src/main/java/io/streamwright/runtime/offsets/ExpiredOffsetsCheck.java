@@ -54,7 +54,9 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
                 tasks.forEach(task -> verifyTask(task, committed.keySet()));
             }
         }
+        history.lookUpIds(inputs);
         history.note(() -> Maps.filterKeys(committed, inputs::contains), true);
+        history.saveIfDue();
     }
 
     private void verifyTask(TaskInfo task, Set<TopicPartition> committed) {

@@ -47,6 +47,7 @@ public final class OffsetHistory {
     private final Map<TopicPartition, Seen> seen = new HashMap<>();
     private final Map<String, String> topicIds = new HashMap<>();
     private boolean unsaved;
+    private boolean saveDue;
     private long savedAtMs;
     private long retryAtMs = Long.MIN_VALUE;
 
@@ -81,11 +82,17 @@ public final class OffsetHistory {
         }
     }
 
+    /** Looks up the ids of the partitions' topics in one request, so that {@link #note} need not wait for them. */
+    synchronized void lookUpIds(Collection<TopicPartition> partitions) {
+        topics.topicIds(partitions.stream().map(TopicPartition::topic).distinct().toList())
+                .forEach((topic, id) -> topicIds.put(topic, id.toString()));
+    }
+
     /**
-     * Adds committed offsets to the history. The file is rewritten immediately for a partition's first offset, and
-     * otherwise at most once a minute.
+     * Adds committed offsets to the history. Saving it becomes due with a partition's first offset, and otherwise at
+     * most once a minute.
      *
-     * @param isFinal whether to write any change immediately, as when a task closes
+     * @param isFinal whether any change makes saving due, as when a task closes
      */
     public void note(Supplier<Map<TopicPartition, Long>> committed, boolean isFinal) {
         if (topics.expiresOffsets()) {
@@ -106,21 +113,34 @@ public final class OffsetHistory {
                 unsaved |= !next.equals(before);
                 isDue |= before == null || !before.topicId().equals(next.topicId());
             }
-            if (unsaved && isDue) {
+            saveDue |= unsaved && isDue;
+        } catch (KafkaException e) {
+            failed(e);
+        }
+    }
+
+    /** Rewrites the file if that is due. Call it once after noting the offsets of many tasks. */
+    public synchronized void saveIfDue() {
+        if (saveDue) {
+            saveDue = false;
+            try {
                 save();
                 unsaved = false;
-                savedAtMs = nowMs;
+                savedAtMs = clock.monotonicMs();
+            } catch (IOException e) {
+                failed(e); // a stateless application may run on a read-only file system
             }
-        } catch (IOException | KafkaException e) {
-            // A stateless application may run on a read-only file system.
-            String format = "cannot update {}, so expired offsets may go unnoticed: {}";
-            if (retryAtMs == Long.MIN_VALUE) {
-                LOG.warn(format, directory.resolve(FILE), e.toString());
-            } else {
-                LOG.debug(format, directory.resolve(FILE), e.toString());
-            }
-            retryAtMs = nowMs + SAVE_INTERVAL_MS;
         }
+    }
+
+    private void failed(Exception e) {
+        String format = "cannot update {}, so expired offsets may go unnoticed: {}";
+        if (retryAtMs == Long.MIN_VALUE) {
+            LOG.warn(format, directory.resolve(FILE), e.toString());
+        } else {
+            LOG.debug(format, directory.resolve(FILE), e.toString());
+        }
+        retryAtMs = clock.monotonicMs() + SAVE_INTERVAL_MS;
     }
 
     private void save() throws IOException {

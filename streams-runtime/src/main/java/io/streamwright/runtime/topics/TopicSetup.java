@@ -1,16 +1,20 @@
 package io.streamwright.runtime.topics;
 
+import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TopicCatalog;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -70,24 +74,45 @@ public final class TopicSetup implements TopicCatalog {
     }
 
     /**
-     * Returns a live view of an output topic's partition count. Creates the topic if it is missing and that is allowed.
-     *
-     * @throws UnknownTopicOrPartitionException if there is none and it may not be created
+     * Looks up the given output topics in one request, so that no task waits for that. A task that finds one missing
+     * or inaccessible looks it up itself, and reports the failure.
      */
-    public IntSupplier outputPartitions(String topic) {
-        int count = lookUpOrCreate(topic);
-        Integer expected = internalPartitions.get(topic);
-        if (expected != null) {
-            // No task reads a partition that was added to a repartition topic.
-            return new AtomicInteger(expected)::get;
+    public void lookUpOutputs(Set<String> outputs) {
+        Set<String> external = Sets.difference(outputs, internalPartitions.keySet());
+        if (topics.areMadeByOthers() && !external.isEmpty()) {
+            try {
+                topics.partitionCounts(external).forEach(this::update);
+            } catch (KafkaException e) {
+                LOG.debug("output topics {} are looked up when they are first written", external, e);
+            }
         }
-        return update(topic, count)::get;
     }
 
     /**
-     * Looks up the partition counts of the output topics again, updating the suppliers that {@link #outputPartitions}
-     * has returned.
+     * Returns one task's lookup of output topics, which yields a live view of a topic's partition count. It creates a
+     * missing topic if that is allowed, and otherwise throws {@link UnknownTopicOrPartitionException}.
+     *
+     * <p>On Kafka, the first call for a topic uses the count that the instance knows. A task calls again only after it
+     * has found the topic missing, so later calls ask the log.
      */
+    public Function<String, IntSupplier> outputLookup() {
+        Set<String> asked = new HashSet<>();
+        return topic -> outputPartitions(topic, asked.add(topic) && topics.areMadeByOthers());
+    }
+
+    private IntSupplier outputPartitions(String topic, boolean mayUseKnown) {
+        Integer expected = internalPartitions.get(topic);
+        if (expected != null) {
+            if (!mayUseKnown) {
+                lookUpOrCreate(topic);
+            }
+            return expected::intValue; // no task reads a partition that was added to a repartition topic
+        }
+        AtomicInteger known = mayUseKnown ? outputPartitions.get(topic) : null;
+        return (known != null ? known : update(topic, lookUpOrCreate(topic)))::get;
+    }
+
+    /** Looks up the partition counts of the output topics again, updating the views that tasks hold. */
     public void refreshOutputs() {
         if (!outputPartitions.isEmpty()) {
             topics.partitionCounts(Set.copyOf(outputPartitions.keySet())).forEach(this::update);

@@ -1,15 +1,20 @@
 package io.streamwright.task.input;
 
+import static io.streamwright.log.client.PartitionLookups.resultOf;
+
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
@@ -19,11 +24,11 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Confined to the task's thread.
  */
 public final class StartOffsets {
-    private final LogTopics topics;
+    private final PartitionLookups lookups;
     private final Map<TopicPartition, AutoOffsetReset> resets;
     private final Consumer<TopicPartition> requireNeverCommitted;
     private final Clock clock;
-    private final Map<TopicPartition, Long> chosen = new HashMap<>();
+    private final Map<TopicPartition, CompletableFuture<Long>> chosen = new HashMap<>();
 
     /**
      * Creates an instance that looks up offsets on demand.
@@ -32,14 +37,22 @@ public final class StartOffsets {
      * @param clock the time source for duration-based resets
      */
     public StartOffsets(
-            LogTopics topics,
+            PartitionLookups lookups,
             Map<TopicPartition, AutoOffsetReset> resets,
             Consumer<TopicPartition> requireNeverCommitted,
             Clock clock) {
         this.requireNeverCommitted = requireNeverCommitted;
-        this.topics = topics;
+        this.lookups = lookups;
         this.clock = clock;
         this.resets = Map.copyOf(resets);
+    }
+
+    /** Starts the lookups for the partitions, and returns a future after whose completion {@link #of} does not block. */
+    public Future<?> prepare(Collection<TopicPartition> partitions) {
+        chosen.values().removeIf(CompletableFuture::isCompletedExceptionally);
+        return CompletableFuture.allOf(partitions.stream()
+                .map(partition -> chosen.computeIfAbsent(partition, this::choose))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /**
@@ -48,24 +61,25 @@ public final class StartOffsets {
      */
     public long of(TopicPartition partition) {
         requireNeverCommitted.accept(partition);
-        return chosen.computeIfAbsent(partition, this::choose);
+        return resultOf(chosen.computeIfAbsent(partition, this::choose));
     }
 
     /** Applies the reset policy again, after the chosen or committed offset has gone out of range. */
-    public long again(TopicPartition partition) {
-        chosen.remove(partition);
-        return chosen.computeIfAbsent(partition, this::choose);
+    CompletableFuture<Long> again(TopicPartition partition) {
+        CompletableFuture<Long> offset = choose(partition);
+        chosen.put(partition, offset);
+        return offset;
     }
 
-    private long choose(TopicPartition partition) {
+    private CompletableFuture<Long> choose(TopicPartition partition) {
         return switch (strategy(partition)) {
-            case EARLIEST -> bound(topics.startOffsets(List.of(partition)), partition);
-            case LATEST -> bound(topics.stableOffsets(List.of(partition)), partition);
-            case BY_DURATION -> bound(notOlderThan(age(partition), partition), partition);
+            case EARLIEST -> lookups.offset(partition, OffsetQuery.START);
+            case LATEST -> lookups.offset(partition, OffsetQuery.STABLE);
+            case BY_DURATION -> lookups.offsetNotOlderThan(partition, age(partition), clock);
             case NONE ->
-                throw new StreamsException("no offset of " + partition
+                CompletableFuture.failedFuture(new StreamsException("no offset of " + partition
                         + " is committed and its source asks for none to be chosen (AutoOffsetReset.none()); commit one or choose"
-                        + " earliest() or latest()");
+                        + " earliest() or latest()"));
         };
     }
 
@@ -73,10 +87,6 @@ public final class StartOffsets {
         return Optional.ofNullable(resets.get(partition))
                 .flatMap(AutoOffsetReset::duration)
                 .orElseThrow();
-    }
-
-    private Map<TopicPartition, Long> notOlderThan(Duration age, TopicPartition partition) {
-        return topics.offsetsAt(List.of(partition), Math.max(0, clock.nowMs() - age.toMillis()));
     }
 
     private AutoOffsetReset.Strategy strategy(TopicPartition partition) {
@@ -95,17 +105,11 @@ public final class StartOffsets {
         return resets.containsKey(partition) && strategy(partition) != AutoOffsetReset.Strategy.NONE;
     }
 
-    /** Describes a partition's available offset range, for error messages. */
-    public String held(TopicPartition partition) {
-        return "offsets from " + bound(topics.startOffsets(List.of(partition)), partition) + " to "
-                + bound(topics.stableOffsets(List.of(partition)), partition);
-    }
-
-    private static long bound(Map<TopicPartition, Long> offsets, TopicPartition partition) {
-        Long offset = offsets.get(partition);
-        if (offset == null) {
-            throw new IllegalStateException("the log did not say where " + partition + " begins");
-        }
-        return offset;
+    /** Looks up a description of a partition's available offset range, for error messages. */
+    CompletableFuture<String> held(TopicPartition partition) {
+        return lookups.offset(partition, OffsetQuery.START)
+                .thenCombine(
+                        lookups.offset(partition, OffsetQuery.STABLE),
+                        (start, end) -> "offsets from " + start + " to " + end);
     }
 }

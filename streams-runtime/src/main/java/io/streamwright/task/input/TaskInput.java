@@ -1,5 +1,6 @@
 package io.streamwright.task.input;
 
+import io.streamwright.log.client.PartitionLookups;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
@@ -15,4 +16,7 @@ public interface TaskInput {
 
     /** Returns how many offsets of a partition are not fetched yet; empty if that is not known. */
     OptionalLong lag(TopicPartition partition);
+
+    /** Returns the offset lookups that the tasks of the thread share. */
+    PartitionLookups lookups();
 }

@@ -2,12 +2,13 @@ package io.streamwright.task.input;
 
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.processor.TaskId;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,8 @@ public final class TaskInputs {
     private final TaskInput input;
     private final int maxBufferedRecords;
     private final Map<TopicPartition, Long> lost = new HashMap<>();
+    /** The lookups of the offsets at which lost partitions continue. */
+    private final Map<TopicPartition, CompletableFuture<Long>> resets = new HashMap<>();
 
     private final Set<TopicPartition> lagging = new HashSet<>();
 
@@ -92,6 +95,7 @@ public final class TaskInputs {
     /** Drops the queued records of a partition and continues reading at an offset. */
     public void seek(InputQueue queue, long offset, long partitionTime) {
         lost.remove(queue.partition());
+        resets.remove(queue.partition());
         lagging.remove(queue.partition());
         queue.reset(offset, partitionTime);
         input.seek(queue.partition(), offset);
@@ -103,7 +107,7 @@ public final class TaskInputs {
     }
 
     /**
-     * Resets the offset of each out-of-range partition whose queue is empty.
+     * Resets the offset of each out-of-range partition whose queue is empty, once its new offset is known.
      *
      * @throws StreamsException if the source has no reset policy
      */
@@ -111,26 +115,33 @@ public final class TaskInputs {
         if (lost.isEmpty()) {
             return;
         }
-        for (Iterator<Map.Entry<TopicPartition, Long>> all = lost.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<TopicPartition, Long> gap = all.next();
-            InputQueue queue = queues.queue(gap.getKey());
+        Map.copyOf(lost).forEach((partition, offset) -> {
+            InputQueue queue = queues.queue(partition);
             if (queue.size() == 0) {
-                all.remove();
-                goOn(queue, gap.getValue());
+                CompletableFuture<Long> reset = resets.computeIfAbsent(partition, any -> lookUpReset(partition, offset));
+                if (reset.isDone()) {
+                    lost.remove(partition);
+                    resets.remove(partition);
+                    goOn(queue, offset, PartitionLookups.resultOf(reset));
+                }
             }
-        }
+        });
     }
 
-    private void goOn(InputQueue queue, long offset) {
-        TopicPartition partition = queue.partition();
-        if (!startOffsets.isChosen(partition)) {
-            throw new StreamsException(
-                    "the next offset of topic=" + partition.topic() + " partition=" + partition.partition()
-                            + " is offset=" + offset + ", but the log holds " + startOffsets.held(partition)
-                            + " only: the records between are lost. Give the source an AutoOffsetReset, or set"
-                            + " consumer.auto.offset.reset, to continue without them");
+    private CompletableFuture<Long> lookUpReset(TopicPartition partition, long offset) {
+        if (startOffsets.isChosen(partition)) {
+            return startOffsets.again(partition);
         }
-        long next = startOffsets.again(partition);
+        return startOffsets.held(partition).thenApply(held -> {
+            throw new StreamsException("the next offset of topic=" + partition.topic() + " partition="
+                    + partition.partition() + " is offset=" + offset + ", but the log holds " + held
+                    + " only: the records between are lost. Give the source an AutoOffsetReset, or set"
+                    + " consumer.auto.offset.reset, to continue without them");
+        });
+    }
+
+    private void goOn(InputQueue queue, long offset, long next) {
+        TopicPartition partition = queue.partition();
         LOG.warn(
                 "task {} continues at offset={} of {}: offset={} is not on the log any more, lost={}",
                 task,

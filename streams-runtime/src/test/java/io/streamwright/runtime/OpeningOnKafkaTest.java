@@ -1,0 +1,160 @@
+package io.streamwright.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.streamwright.DefaultKafkaClientSupplier;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.Logs;
+import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.state.Stores;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.common.utils.Time;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** What opening tasks costs their worker. */
+@Tag("broker")
+final class OpeningOnKafkaTest extends RestoreFixture {
+    private static final int PARTITIONS = 8;
+
+    private final String output = id + "-out";
+
+    @Test
+    void tasksThatStartAndRestore_makeNoLookupOnTheirWorker() throws InterruptedException {
+        connect(KafkaBroker.shared().address(), PARTITIONS);
+        IntStream.range(0, PARTITIONS).forEach(this::writeTo);
+        var first = new Watching();
+        var second = new Watching();
+
+        runWith(first);
+        runWith(second);
+
+        assertThat(harness.read(output)).hasSize(PARTITIONS);
+        assertThat(first.lookupsOnWorkers).isEmpty();
+        assertThat(second.lookupsOnWorkers).isEmpty();
+        assertThat(first.restoreConsumers).hasValue(0);
+        assertThat(second.restoreConsumers).hasValue(1);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "twoBrokers", matches = "true", disabledReason = "starts two brokers")
+    void changelogWithoutALeader_delaysOnlyItsTask() throws Exception {
+        try (KafkaBroker first = KafkaBroker.start(Map.of())) {
+            connect(first.address(), 2);
+            writeTo(0);
+            runWith(new Watching(), "application.id", "other"); // puts the coordinators on the first broker
+            try (KafkaBroker second = first.startPeer(2, Map.of());
+                    Admin admin = admin()) {
+                await().atMost(AppHarness.LONG)
+                        .until(() -> admin.describeCluster().nodes().get().size() == 2);
+                NewTopic topic = new NewTopic(changelog.topic(), Map.of(0, List.of(1), 1, List.of(2)));
+                admin.createTopics(Set.of(topic.configs(Map.of("cleanup.policy", "compact"))))
+                        .all()
+                        .get();
+                writeTo(1);
+                runWith(new Watching());
+                second.stop();
+
+                try (StreamsApp app = app(lastValues(), "disk", "num.stream.threads", "1")) {
+                    app.start();
+                    for (int written = 4; written < 8; written++) {
+                        int expected = written;
+                        writeTo(0);
+                        await().atMost(AppHarness.LONG)
+                                .until(() -> harness.read(output).size() == expected);
+                    }
+                    assertThat(app.state()).isEqualTo(StreamsApp.State.REBALANCING);
+
+                    second.start();
+                    awaitCaughtUp(app);
+                }
+            }
+            closeLog();
+        }
+    }
+
+    private void connect(String address, int partitions) {
+        harness = new AppHarness(directory, Logs.installed(), address);
+        harness.createTopic(input, partitions);
+        harness.createTopic(output, 1);
+    }
+
+    private void writeTo(int partition) {
+        int partitions = harness.log().topics().describe(input).orElseThrow().partitions();
+        String key = Stream.iterate("k", shorter -> shorter + "k")
+                .filter(candidate -> KeyPartitioner.partition(candidate.getBytes(UTF_8), partitions) == partition)
+                .findFirst()
+                .orElseThrow();
+        harness.write(input, key, "1");
+    }
+
+    private Topology lastValues() {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.<String, String>stream(input)
+                .groupByKey()
+                .reduce((before, next) -> next, Materialized.as(Stores.inMemoryKeyValueStore(STORE)))
+                .toStream()
+                .to(output);
+        return builder.build();
+    }
+
+    private void runWith(Watching clients, String... more) throws InterruptedException {
+        var settings = settings("disk", more);
+        settings.put("num.stream.threads", "1");
+        try (var app = new StreamsApp(lastValues(), settings, clients, Time.SYSTEM)) {
+            app.start();
+            awaitCaughtUp(app);
+        }
+    }
+
+    private static final class Watching extends DefaultKafkaClientSupplier {
+        private final List<String> lookupsOnWorkers = new CopyOnWriteArrayList<>();
+        private final AtomicInteger restoreConsumers = new AtomicInteger();
+
+        @Override
+        public Admin getAdmin(Map<String, Object> config) {
+            Admin admin = super.getAdmin(config);
+            return (Admin) Proxy.newProxyInstance(
+                    Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                        List<String> callers = callers();
+                        // The check for deleted topics does not wait for its response.
+                        if (callers.contains(Worker.class.getName())
+                                && !method.getName().equals("close")
+                                && callers.stream().noneMatch(name -> name.endsWith(".DeletedTopics"))) {
+                            lookupsOnWorkers.add(method.getName() + " from " + callers);
+                        }
+                        return method.invoke(admin, arguments);
+                    });
+        }
+
+        @Override
+        public Consumer<byte[], byte[]> getRestoreConsumer(Map<String, Object> config) {
+            if (callers().contains(Worker.class.getName())) {
+                restoreConsumers.incrementAndGet();
+            }
+            return super.getRestoreConsumer(config);
+        }
+
+        private static List<String> callers() {
+            return StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.map(StackWalker.StackFrame::getClassName).toList());
+        }
+    }
+}
