@@ -70,7 +70,10 @@ final class LocalMember implements RebalanceParticipant.Member {
         this.layout = layout;
         this.recordDeployment = recordDeployment;
         this.localState = new LocalState(
-                settings.stateDirectory(), directories, () -> log.hasSharedGroups() ? tasksWithChangelog() : Set.of(), id -> {
+                settings.stateDirectory(),
+                directories,
+                () -> log.hasSharedGroups() ? tasksWithChangelog() : Set.of(),
+                id -> {
                     try (StandbyTask stored =
                             definitions.openStandby(layout.task(id), TaskDefinition.GlobalStores.NONE)) {
                         return stored.positions();

@@ -69,7 +69,12 @@ final class WorkerPool implements TaskHolder {
     private boolean started;
 
     /** Creates a pool with one idle worker, which waits for {@link #start}. */
-    WorkerPool(Engine engine, LayoutTracker layout, Standbys standbys, TaskDirectories directories, GroupMembership membership) {
+    WorkerPool(
+            Engine engine,
+            LayoutTracker layout,
+            Standbys standbys,
+            TaskDirectories directories,
+            GroupMembership membership) {
         WorkerSettings settings = engine.services().settings().workers();
         this.engine = engine;
         this.supervisor = engine.services().supervisor();

@@ -34,7 +34,12 @@ public final class StandbyTask implements AutoCloseable {
     public StandbyTask(TaskDefinition definition, TaskEnvironment environment, TaskSettings settings) {
         this.id = environment.taskId();
         this.context = new TaskContext(
-                environment, settings.time(), definition.subTopology(), definition.globals()::readOnly, definition.stores(), 0);
+                environment,
+                settings.time(),
+                definition.subTopology(),
+                definition.globals()::readOnly,
+                definition.stores(),
+                0);
         this.replicas = TaskReplica.allOf(context.stores());
         try {
             definition.restoredThrough().forEach((store, processor) -> {

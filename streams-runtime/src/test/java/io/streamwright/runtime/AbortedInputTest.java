@@ -73,7 +73,8 @@ final class AbortedInputTest {
             writer.abort().join();
         }
         await().atMost(AppHarness.LONG)
-                .until(() -> harness.log().topics().stableOffsets(List.of(INPUT)).get(INPUT) == endOffset());
+                .until(() ->
+                        harness.log().topics().stableOffsets(List.of(INPUT)).get(INPUT) == endOffset());
         assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
         return app;
     }
@@ -83,7 +84,11 @@ final class AbortedInputTest {
     }
 
     private long committedOffset() {
-        return harness.log().topics().committedOffsets("app", List.of(INPUT)).get(INPUT).offset();
+        return harness.log()
+                .topics()
+                .committedOffsets("app", List.of(INPUT))
+                .get(INPUT)
+                .offset();
     }
 
     private static Topology copy() {

@@ -37,10 +37,11 @@ final class SlowStoreOpeningTest extends SharedGroupFixture {
         write();
         awaitCaughtUp(first, second);
         assertCountedOnce();
-        await().atMost(AppHarness.LONG).untilAsserted(() -> assertThat(first.status().tasks())
-                .filteredOn(task -> task.role() == TaskReport.Role.STANDBY)
-                .hasSize(2)
-                .allMatch(task -> !task.inputs().isEmpty()));
+        await().atMost(AppHarness.LONG)
+                .untilAsserted(() -> assertThat(first.status().tasks())
+                        .filteredOn(task -> task.role() == TaskReport.Role.STANDBY)
+                        .hasSize(2)
+                        .allMatch(task -> !task.inputs().isEmpty()));
     }
 
     /** Returns whether a thread waits for input, which the standby thread does once it has tried to open its tasks. */

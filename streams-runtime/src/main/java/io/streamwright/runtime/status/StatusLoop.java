@@ -58,9 +58,7 @@ public final class StatusLoop implements AutoCloseable {
             task.inputs().keySet().forEach(input -> positions.put(input, 0L));
         }
         sources.board().snapshot().statuses().values().forEach(status -> positions.putAll(status.positions()));
-        sources.restoreReports()
-                .restoring()
-                .forEach(restore -> positions.put(restore.changelog(), restore.position()));
+        sources.restoreReports().restoring().forEach(restore -> positions.put(restore.changelog(), restore.position()));
         if (positions.isEmpty()) { // an instance without tasks must notice an outage too
             sources.localTasks().anyInput().ifPresent(input -> positions.put(input, Long.MAX_VALUE));
         }

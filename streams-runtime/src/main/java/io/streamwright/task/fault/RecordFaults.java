@@ -30,7 +30,6 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -272,7 +271,12 @@ public final class RecordFaults implements TransactionalState {
         return shouldRetry(
                 sink.at(),
                 new ProducerRecord<>(
-                        record.topic(), shown, record.timestamp(), record.key(), record.value(), List.of(record.headers())),
+                        record.topic(),
+                        shown,
+                        record.timestamp(),
+                        record.key(),
+                        record.value(),
+                        List.of(record.headers())),
                 "a record for topic " + record.topic() + " with key " + shortened(sink.key()) + " is refused",
                 refusal,
                 attempt);
@@ -480,7 +484,8 @@ public final class RecordFaults implements TransactionalState {
     }
 
     private @Nullable KafkaException sendAt(OutputRecord<?> record, long timestamp) {
-        return output.send(record.topic(), record.partition(), timestamp, record.key(), record.value(), record.headers());
+        return output.send(
+                record.topic(), record.partition(), timestamp, record.key(), record.value(), record.headers());
     }
 
     private RecordFault fail(

@@ -131,7 +131,8 @@ final class SinkStep extends GraphNode {
             Record<@Nullable Object, @Nullable Object> record) {
         KafkaException refusal = output.lookUp(topic);
         for (int attempt = 1; refusal != null; attempt++) {
-            if (!faults.shouldRetry(toOutput(topic, null, key, value, record.headerArray(), record), refusal, attempt)) {
+            if (!faults.shouldRetry(
+                    toOutput(topic, null, key, value, record.headerArray(), record), refusal, attempt)) {
                 return;
             }
             refusal = output.lookUp(topic);

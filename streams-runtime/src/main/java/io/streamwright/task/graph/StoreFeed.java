@@ -42,7 +42,8 @@ public final class StoreFeed {
      * @param handlers the exception handlers, whose dead letters are discarded
      * @param defaultExtractor used if the source has no timestamp extractor
      */
-    public StoreFeed(SubTopology part, TaskContext context, RecordHandlers handlers, TimestampExtractor defaultExtractor) {
+    public StoreFeed(
+            SubTopology part, TaskContext context, RecordHandlers handlers, TimestampExtractor defaultExtractor) {
         this.context = context;
         NoOutput output = new NoOutput(part.id());
         this.faults = new RecordFaults(handlers.withoutDeadLetters(), output, context.heldOutput());
