@@ -43,7 +43,10 @@ public final class BenchJob extends Job {
     @Option(names = "--quick", description = "One run of the four main workloads, with ks-tuned as the only peer.")
     boolean quick;
 
-    @Option(names = "--runs", paramLabel = "N", description = "Runs of each engine on each workload (default: 3; 1 for partitions alone).")
+    @Option(
+            names = "--runs",
+            paramLabel = "N",
+            description = "Runs of each engine on each workload (default: 3; 1 for partitions alone).")
     @Between(max = 100)
     Optional<Integer> runCount = Optional.empty();
 
@@ -57,7 +60,8 @@ public final class BenchJob extends Job {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "The length of a measurement; warm-up takes twice as long (default: 5; 10 for partitions alone).")
+            description =
+                    "The length of a measurement; warm-up takes twice as long (default: 5; 10 for partitions alone).")
     @Between(max = 600)
     Optional<Integer> measuredSeconds = Optional.empty();
 

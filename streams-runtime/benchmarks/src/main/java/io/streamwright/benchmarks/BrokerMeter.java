@@ -45,7 +45,8 @@ final class BrokerMeter implements AutoCloseable {
                 requests.merge(name.getKeyProperty("request"), (Long) broker.getAttribute(name, "Count"), Long::sum);
             }
             requests.keySet().removeAll(IGNORED);
-            requests.merge("Produce", -sum(driver, "kafka.producer:type=producer-metrics,*", "request-total"), Long::sum);
+            requests.merge(
+                    "Produce", -sum(driver, "kafka.producer:type=producer-metrics,*", "request-total"), Long::sum);
             requests.merge(
                     "Fetch",
                     -sum(driver, "kafka.consumer:type=consumer-fetch-manager-metrics,client-id=*", "fetch-total"),

@@ -13,12 +13,7 @@ import java.util.Map;
  * @param droppedPercent the share of the money that came too late for its window
  */
 record LedgerCost(
-        double startSeconds,
-        Footprint footprint,
-        Load load,
-        Latency latency,
-        boolean keptUp,
-        double droppedPercent) {
+        double startSeconds, Footprint footprint, Load load, Latency latency, boolean keptUp, double droppedPercent) {
     /** The latency of an engine that processes a tenth less than it is fed grows by about this much per unit of time. */
     private static final double MAX_LATENCY_GROWTH = 0.1;
 

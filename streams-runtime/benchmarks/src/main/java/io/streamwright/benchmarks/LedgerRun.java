@@ -141,7 +141,9 @@ final class LedgerRun {
 
     private void readRest(TrialProcess process) throws IOException {
         Map<TopicPartition, Long> ends = output.endOffsets(output.assignment());
-        readUntil(() -> ends.entrySet().stream().allMatch(end -> output.position(end.getKey()) >= end.getValue()), process);
+        readUntil(
+                () -> ends.entrySet().stream().allMatch(end -> output.position(end.getKey()) >= end.getValue()),
+                process);
     }
 
     private void readUntil(BooleanSupplier done, TrialProcess process) throws IOException {

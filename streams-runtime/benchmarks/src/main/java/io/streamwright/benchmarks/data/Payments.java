@@ -117,7 +117,11 @@ public record Payments(int records, int accounts, int rate) implements Dataset {
                 verify(entry.cents == balances[account], "the balance after %s is %s", payment, entry.cents);
             } else {
                 Long total = awaitedTotals.remove(new AccountWindow(account, entry.reference));
-                verify(total != null && entry.cents <= total, "%s of account %s is repeated or too high", entry, account);
+                verify(
+                        total != null && entry.cents <= total,
+                        "%s of account %s is repeated or too high",
+                        entry,
+                        account);
                 reportedCents += entry.cents;
             }
             return entry;

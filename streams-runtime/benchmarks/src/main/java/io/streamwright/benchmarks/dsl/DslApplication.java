@@ -146,11 +146,14 @@ public final class DslApplication {
                 .toStream()
                 .to(trial.outputTopic(), Produced.with(LONG, entries));
         accounts.windowedBy(TimeWindows.ofSizeAndGrace(Payments.WINDOW, Payments.GRACE))
-                .aggregate(() -> 0L, (account, payment, total) -> total + payment.cents(), Materialized.with(LONG, LONG))
+                .aggregate(
+                        () -> 0L, (account, payment, total) -> total + payment.cents(), Materialized.with(LONG, LONG))
                 .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
                 .toStream()
                 .map((key, total) -> KeyValue.pair(
-                        key.key(), new Payments.Entry(Payments.Kind.WINDOW_TOTAL, key.window().start(), total)))
+                        key.key(),
+                        new Payments.Entry(
+                                Payments.Kind.WINDOW_TOTAL, key.window().start(), total)))
                 .to(trial.outputTopic(), Produced.with(LONG, entries));
     }
 }
