@@ -41,6 +41,7 @@ final class Engine {
     private final TaskWriters writers;
     private final int initialTasks;
     private final UpstreamMonitor upstream;
+    private final RepartitionPurge purge;
     private final Optional<GlobalLoop> globalLoop;
 
     /**
@@ -79,6 +80,14 @@ final class Engine {
                 services.clock(),
                 membership::requestRound,
                 sampler);
+        this.purge = new RepartitionPurge(
+                log.topics(),
+                log.blockingCalls(),
+                services.topology().repartitionTopics().values().stream()
+                        .map(topic -> topic.topic().resolve(settings.applicationId()))
+                        .collect(Collectors.toUnmodifiableSet()),
+                settings.workers().purgeIntervalMs(),
+                services.clock().monotonicMs());
         Optional<GlobalTask> globalTask = definitions.openGlobal();
         globalTask.ifPresent(task -> cleanup.add(task::close)); // not by its loop, since workers may still be reading
         this.globalLoop = globalTask.map(task -> new GlobalLoop(layout.get().globalInputs(), task, log, services));
@@ -98,6 +107,10 @@ final class Engine {
 
     UpstreamMonitor upstream() {
         return upstream;
+    }
+
+    RepartitionPurge purge() {
+        return purge;
     }
 
     Optional<GlobalLoop> globalLoop() {
@@ -150,17 +163,6 @@ final class Engine {
     /** Creates the restorer for the tasks of one worker. */
     Restorer createRestorer() {
         return new Restorer(log, services.restoreReports());
-    }
-
-    /** Creates a purger for the consumed records of repartition topics. */
-    RepartitionPurge createPurge() {
-        return new RepartitionPurge(
-                log.topics(),
-                log.blockingCalls(),
-                services.topology().repartitionTopics().values().stream()
-                        .map(topic -> topic.topic().resolve(settings.applicationId()))
-                        .collect(Collectors.toUnmodifiableSet()),
-                settings.workers().purgeIntervalMs());
     }
 
     private TaskDefinition.GlobalStores globalStores() {

@@ -15,7 +15,6 @@ import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.runtime.status.StatusBoard;
-import io.streamwright.runtime.topics.RepartitionPurge;
 import io.streamwright.store.Restorer;
 import io.streamwright.task.Task;
 import io.streamwright.task.TaskFailure;
@@ -94,7 +93,6 @@ final class Worker {
     private final CommitSchedule commits;
     private final Map<TopicPartition, ScheduledTask> byInput = new LinkedHashMap<>();
     private final PausedInputs paused;
-    private final RepartitionPurge purge;
     private final RetryPolicy pollRetries;
     private final WorkerMeter meter;
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -139,7 +137,6 @@ final class Worker {
         this.restorer = engine.createRestorer();
         this.loop = new RunLoop(name, services.supervisor());
         this.paused = new PausedInputs(reader);
-        this.purge = engine.createPurge();
         this.pollRetries = RetryPolicy.forPolls(settings.errors());
         this.meter =
                 services.metrics().worker(name, services.settings().identity().process());
@@ -271,10 +268,7 @@ final class Worker {
     private void open(TaskSpec spec) {
         TaskId id = spec.id();
         Task task = engine.createTask(
-                spec,
-                input,
-                restorer,
-                event -> mailbox.post(() -> ifOpen(id, open -> open.on(event, nowMs()))));
+                spec, input, restorer, event -> mailbox.post(() -> ifOpen(id, open -> open.on(event, nowMs()))));
         ScheduledTask scheduled;
         try {
             scheduled = new ScheduledTask(task, new TaskMeter(meter, id));
@@ -340,6 +334,7 @@ final class Worker {
             report(scheduled, nowMs);
         }
         engine.offsetHistory().saveIfDue();
+        engine.purge().purgeIfDue(nowMs);
         handOver();
         reportReady();
         if (ready && arriving.isEmpty()) {
@@ -444,9 +439,7 @@ final class Worker {
         }
         Task task = scheduled.task();
         task.takeFailure().ifPresent(failure -> handleFailure(scheduled, failure));
-        if (!task.isClosed()) {
-            purge.note(task.id(), task::committedOffsets, nowMs);
-        }
+        engine.purge().note(task.committedOffsets());
         engine.offsetHistory().note(task::committedOffsets, task.isClosed());
         TaskStatus status = task.status();
         services.board().publish(task.id(), status);

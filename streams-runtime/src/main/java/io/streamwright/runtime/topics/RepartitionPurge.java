@@ -1,22 +1,20 @@
 package io.streamwright.runtime.topics;
 
 import io.streamwright.log.LogTopics;
-import io.streamwright.processor.TaskId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically deletes consumed records from repartition topics, which have no other readers.
+ * Periodically deletes consumed records from repartition topics, which have no other readers. One request serves all
+ * tasks of an instance, and names only the partitions whose committed offsets have advanced.
  *
- * <p>Confined to the worker, except that the slow delete requests run on an executor and touch only concurrent state.
+ * <p>Thread-safe. The lock is never held during a call to the log.
  */
 public final class RepartitionPurge {
     private static final Logger LOG = LoggerFactory.getLogger(RepartitionPurge.class);
@@ -25,55 +23,85 @@ public final class RepartitionPurge {
     private final Executor calls;
     private final Set<String> repartitionTopics;
     private final long intervalMs;
-    private final Map<TaskId, Long> purgedAtMs = new HashMap<>();
-    /** Tasks with a purge in flight. The executor removes them. */
-    private final Set<TaskId> inFlight = ConcurrentHashMap.newKeySet();
-    // Volatile: written by executor threads. Two concurrent failures may both be logged.
+    private final Map<TopicPartition, Long> committed = new HashMap<>();
+    private final Map<TopicPartition, Long> purged = new HashMap<>();
+
+    private long intervalStartMs;
+    private boolean inFlight;
     /** Whether the last purge failed. Suppresses repeated warnings, for example about a missing ACL. */
-    private volatile boolean failing;
+    private boolean failing;
 
     /**
-     * Creates a purger.
+     * Creates a purger, whose first interval begins at {@code nowMs}.
      *
      * @param calls runs the blocking delete requests
-     * @param intervalMs the minimum time between purges for one task
+     * @param intervalMs the minimum time between purges
      */
-    public RepartitionPurge(LogTopics topics, Executor calls, Set<String> repartitionTopics, long intervalMs) {
+    public RepartitionPurge(
+            LogTopics topics, Executor calls, Set<String> repartitionTopics, long intervalMs, long nowMs) {
         this.topics = topics;
         this.calls = calls;
         this.repartitionTopics = repartitionTopics;
         this.intervalMs = intervalMs;
+        this.intervalStartMs = nowMs;
     }
 
-    /** Starts a purge up to the task's committed offsets, if one is due and none is in flight. */
-    public void note(TaskId task, Supplier<Map<TopicPartition, Long>> committed, long nowMs) {
-        if (nowMs - purgedAtMs.computeIfAbsent(task, first -> nowMs) < intervalMs || inFlight.contains(task)) {
-            return;
-        }
-        purgedAtMs.put(task, nowMs);
-        Map<TopicPartition, Long> consumed = new HashMap<>(committed.get());
-        consumed.keySet().removeIf(partition -> !repartitionTopics.contains(partition.topic()));
-        if (!consumed.isEmpty()) {
-            inFlight.add(task);
-            calls.execute(() -> purge(task, consumed));
-        }
-    }
-
-    private void purge(TaskId task, Map<TopicPartition, Long> consumed) {
-        try {
-            topics.deleteRecordsBefore(consumed);
-            failing = false;
-        } catch (KafkaException e) {
-            if (!failing) {
-                LOG.warn(
-                        "task {} cannot purge its repartition topics, and retries every {} ms without further warnings: {}",
-                        task,
-                        intervalMs,
-                        e.toString());
+    /** Notes a task's committed offsets for the next purge. */
+    public synchronized void note(Map<TopicPartition, Long> offsets) {
+        offsets.forEach((partition, offset) -> {
+            if (repartitionTopics.contains(partition.topic())) {
+                committed.put(partition, offset);
             }
-            failing = true;
-        } finally {
-            inFlight.remove(task);
+        });
+    }
+
+    /** Starts a purge, if one is due and none is in flight. */
+    public void purgeIfDue(long nowMs) {
+        Map<TopicPartition, Long> due = takeDue(nowMs);
+        if (!due.isEmpty()) {
+            calls.execute(() -> purge(due));
         }
+    }
+
+    private synchronized Map<TopicPartition, Long> takeDue(long nowMs) {
+        if (inFlight || nowMs - intervalStartMs < intervalMs) {
+            return Map.of();
+        }
+        intervalStartMs = nowMs;
+        Map<TopicPartition, Long> due = new HashMap<>(committed);
+        due.entrySet().removeIf(offset -> offset.getValue().equals(purged.get(offset.getKey())));
+        committed.clear(); // tasks that are still here note their offsets again
+        inFlight = !due.isEmpty();
+        return due;
+    }
+
+    private void purge(Map<TopicPartition, Long> offsets) {
+        try {
+            topics.deleteRecordsBefore(offsets);
+            succeeded(offsets);
+        } catch (KafkaException e) {
+            failed(e);
+        } finally {
+            ended();
+        }
+    }
+
+    private synchronized void succeeded(Map<TopicPartition, Long> offsets) {
+        purged.putAll(offsets);
+        failing = false;
+    }
+
+    private synchronized void failed(KafkaException cause) {
+        if (!failing) {
+            LOG.warn(
+                    "cannot purge the repartition topics, and retries every {} ms without further warnings: {}",
+                    intervalMs,
+                    cause.toString());
+        }
+        failing = true;
+    }
+
+    private synchronized void ended() {
+        inFlight = false;
     }
 }

@@ -2,85 +2,106 @@ package io.streamwright.runtime.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.TopicSpec;
-import io.streamwright.processor.TaskId;
-import io.streamwright.testing.Fault;
-import io.streamwright.testing.FaultyLog;
-import io.streamwright.testing.LogCall;
+import com.google.common.reflect.Reflection;
+import io.streamwright.log.LogTopics;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Consumed repartition records are deleted periodically in the background. */
 final class RepartitionPurgeTest {
     private static final long INTERVAL_MS = 100;
-    private static final TaskId TASK = new TaskId(1, 0);
-    private static final TopicPartition PARTITION = new TopicPartition("app-words-repartition", 0);
+    private static final String TOPIC = "app-words-repartition";
 
-    private final FaultyLog faults = new FaultyLog();
-    private final LogClient log = faults.open("memory:repartition-purge", Map.of());
+    private final List<Object> requests = new ArrayList<>();
     private final Queue<Runnable> calls = new ArrayDeque<>();
-    private final RepartitionPurge purge =
-            new RepartitionPurge(log.topics(), calls::add, Set.of(PARTITION.topic()), INTERVAL_MS);
+    private final RepartitionPurge purge = new RepartitionPurge(topics(), calls::add, Set.of(TOPIC), INTERVAL_MS, 0);
 
-    @BeforeEach
-    void createTopic() {
-        log.topics().create(new TopicSpec(PARTITION.topic(), 1, Map.of()));
-    }
-
-    @AfterEach
-    void closeLog() {
-        log.close();
-    }
-
-    private void note(TaskId task, long nowMs) {
-        purge.note(task, () -> Map.of(PARTITION, 0L, new TopicPartition("input", 0), 7L), nowMs);
-    }
+    private boolean fails;
 
     @Test
-    void purge_isDueAfterEachInterval_forEachTask() {
-        note(TASK, 0);
-        note(TASK, INTERVAL_MS - 1);
+    void manyTasks_arePurgedByOneRequestAfterTheInterval() {
+        for (int task = 0; task < 1_024; task++) {
+            commit(task, 5);
+            purge.purgeIfDue(INTERVAL_MS - 1);
+        }
         assertThat(calls).isEmpty();
 
-        note(TASK, INTERVAL_MS);
-        note(new TaskId(1, 1), 0);
-        note(new TaskId(1, 1), INTERVAL_MS);
+        purgeAt(INTERVAL_MS);
 
-        assertThat(calls).hasSize(2);
+        assertThat(requests).hasSize(1);
+        assertThat((Map<?, ?>) requests.get(0)).hasSize(1_024);
     }
 
     @Test
-    void logThatTakesLong_keepsNoWorkerWaiting_andIsAskedOnceAtATime() {
-        Fault dropping = faults.at(LogCall.DELETE_RECORDS).always().watch();
-        note(TASK, 0);
-        note(TASK, INTERVAL_MS);
-        note(TASK, 2 * INTERVAL_MS);
-        assertThat(dropping.fired()).isZero();
+    void unchangedOffsets_areNotRequestedAgain() {
+        commit(0, 5);
+        commit(1, 5);
+        purgeAt(INTERVAL_MS);
+        requests.clear();
+
+        commit(0, 5);
+        commit(1, 5);
+        purgeAt(2 * INTERVAL_MS);
+        commit(0, 5);
+        commit(1, 6);
+        purgeAt(3 * INTERVAL_MS);
+
+        assertThat(requests).containsExactly(Map.of(new TopicPartition(TOPIC, 1), 6L));
+    }
+
+    @Test
+    void slowLog_keepsNoWorkerWaiting_andGetsOneRequestAtATime() {
+        commit(0, 5);
+        purge.purgeIfDue(INTERVAL_MS);
+        commit(0, 6);
+        purge.purgeIfDue(2 * INTERVAL_MS);
+        assertThat(requests).isEmpty();
         assertThat(calls).hasSize(1);
 
         calls.remove().run();
-        assertThat(dropping.fired()).isEqualTo(1);
-        note(TASK, 2 * INTERVAL_MS + 1);
+        purge.purgeIfDue(2 * INTERVAL_MS + 1);
+
         assertThat(calls).hasSize(1);
     }
 
     @Test
-    void purgeThatFailed_isTriedAgain() {
-        faults.at(LogCall.DELETE_RECORDS).fail(() -> new TimeoutException("no leader"));
-        note(TASK, 0);
-        note(TASK, INTERVAL_MS);
-        calls.remove().run();
+    void failedPurge_isRetried() {
+        fails = true;
+        commit(0, 5);
+        purgeAt(INTERVAL_MS);
 
-        note(TASK, 2 * INTERVAL_MS);
+        commit(0, 5);
+        purgeAt(2 * INTERVAL_MS);
 
-        assertThat(calls).hasSize(1);
+        assertThat(requests).hasSize(2);
+    }
+
+    private void commit(int task, long offset) {
+        purge.note(Map.of(new TopicPartition(TOPIC, task), offset, new TopicPartition("input", task), 7L));
+    }
+
+    private void purgeAt(long nowMs) {
+        purge.purgeIfDue(nowMs);
+        while (!calls.isEmpty()) {
+            calls.remove().run();
+        }
+    }
+
+    private LogTopics topics() {
+        return Reflection.newProxy(LogTopics.class, (proxy, method, arguments) -> {
+            assertThat(method.getName()).isEqualTo("deleteRecordsBefore");
+            requests.add(arguments[0]);
+            if (fails) {
+                throw new TimeoutException("no leader");
+            }
+            return null;
+        });
     }
 }
