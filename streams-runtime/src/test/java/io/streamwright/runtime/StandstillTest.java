@@ -39,9 +39,10 @@ import io.streamwright.testing.LogCall;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -452,10 +453,12 @@ final class StandstillTest extends StandstillFixture {
     /** Wraps a part of the log so that the status thread's requests for a partition's end offset time out. */
     private static <T> T intercepting(Class<T> type, Object target, TopicPartition offline) {
         return Reflection.newProxy(type, (proxy, method, arguments) -> {
-            if (method.getName().equals("endOffsets")
-                    && Thread.currentThread().getName().endsWith("-status")
-                    && ((Collection<?>) arguments[0]).contains(offline)) {
-                throw new TimeoutException(offline + " has no leader");
+            if (method.getName().equals("requestOffsets")
+                    && Thread.currentThread().getName().endsWith("-status")) {
+                var results = new HashMap<Object, Object>((Map<?, ?>) method.invoke(target, arguments));
+                results.replace(
+                        offline, CompletableFuture.failedFuture(new TimeoutException(offline + " has no leader")));
+                return results;
             }
             try {
                 Object result = method.invoke(target, arguments);

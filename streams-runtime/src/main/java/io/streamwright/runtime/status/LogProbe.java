@@ -1,15 +1,23 @@
 package io.streamwright.runtime.status;
 
+import com.google.common.collect.Maps;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TransactionListing;
 import io.streamwright.loop.Clock;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -21,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * measure lag and to detect open transactions and broker outages. A worker's consumer cannot provide this: it does not
  * update the lag of paused partitions, and its polls are equally empty whether a partition has no new records, is
  * blocked by an open transaction or is unreachable.
+ *
+ * <p>A request can also be late because this instance is busy. The wait therefore counts as an outage only while no
+ * task commits new input from a partition that the request is waiting for.
  *
  * <p>Thread-safe. The lock is never held during a call to the log. Times are milliseconds of a monotonic clock.
  */
@@ -45,6 +56,9 @@ public final class LogProbe {
     private long watchedUntilMs = NEVER;
     private long lastEndedMs = NEVER;
     private long waitingSinceMs = NEVER;
+    /** The partitions for which the current look-up, or the last one if it failed, has no response. */
+    private final Set<TopicPartition> unanswered = new HashSet<>();
+
     private boolean lookingUp;
     private boolean identifying;
 
@@ -70,6 +84,13 @@ public final class LogProbe {
         return silentMs >= OUTAGE_AFTER_MS ? OptionalLong.of(silentMs) : OptionalLong.empty();
     }
 
+    /** Notes that tasks have just committed new records from these partitions, so their leaders respond. */
+    synchronized void served(Set<TopicPartition> partitions) {
+        if (!Collections.disjoint(unanswered, partitions)) {
+            waitingSinceMs = clock.monotonicMs();
+        }
+    }
+
     synchronized boolean isDue() {
         long nowMs = clock.monotonicMs();
         long intervalMs = nowMs < watchedUntilMs ? WATCHED_INTERVAL_MS : UNWATCHED_INTERVAL_MS;
@@ -84,7 +105,9 @@ public final class LogProbe {
     void start(LogClient log, Map<TopicPartition, Long> positions) {
         synchronized (this) {
             lookingUp = true;
-            waitingSinceMs = waitingSinceMs == NEVER ? clock.monotonicMs() : waitingSinceMs;
+            if (waitingSinceMs == NEVER) {
+                restartWait(positions.keySet());
+            }
         }
         log.blockingCalls().execute(() -> lookUp(log, positions));
     }
@@ -92,13 +115,13 @@ public final class LogProbe {
     private void lookUp(LogClient log, Map<TopicPartition, Long> positions) {
         boolean responded = true;
         try {
-            Map<TopicPartition, Long> end = log.topics().endOffsets(positions.keySet());
+            Map<TopicPartition, Long> end = offsetsOf(log.topics(), positions.keySet(), OffsetQuery.END);
             List<TopicPartition> unread = end.keySet().stream()
                     .filter(partition -> positions.getOrDefault(partition, 0L) < end.getOrDefault(partition, 0L))
                     .toList();
-            restartWait();
+            restartWait(unread);
             Map<TopicPartition, Long> stable = new HashMap<>(end);
-            stable.putAll(log.topics().stableOffsets(unread));
+            stable.putAll(offsetsOf(log.topics(), unread, OffsetQuery.STABLE));
             if (update(stable, end)) {
                 log.blockingCalls().execute(() -> identify(log.topics()));
             }
@@ -111,14 +134,44 @@ public final class LogProbe {
         }
     }
 
-    private synchronized void restartWait() {
+    private Map<TopicPartition, Long> offsetsOf(
+            LogTopics topics, Collection<TopicPartition> partitions, OffsetQuery query) {
+        Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>(topics.requestOffsets(partitions, query));
+        synchronized (this) {
+            awaits(partitions);
+            results.replaceAll((partition, result) -> result.thenApply(offset -> answered(partition, offset)));
+        }
+        try {
+            CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
+                    .join();
+            return Map.copyOf(Maps.transformValues(results, CompletableFuture::join));
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private synchronized void awaits(Collection<TopicPartition> partitions) {
+        unanswered.clear();
+        unanswered.addAll(partitions);
+    }
+
+    private synchronized long answered(TopicPartition partition, long offset) {
+        unanswered.remove(partition);
+        return offset;
+    }
+
+    private synchronized void restartWait(Collection<TopicPartition> partitions) {
+        awaits(partitions);
         waitingSinceMs = clock.monotonicMs();
     }
 
     private synchronized void ended(boolean responded) {
         lookingUp = false;
         lastEndedMs = clock.monotonicMs();
-        waitingSinceMs = responded ? NEVER : waitingSinceMs;
+        if (responded) {
+            waitingSinceMs = NEVER;
+            unanswered.clear();
+        }
     }
 
     /** Stores the result of a look-up, and returns whether the caller must {@link #identify} a new block. */

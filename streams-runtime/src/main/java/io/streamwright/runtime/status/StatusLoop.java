@@ -1,13 +1,18 @@
 package io.streamwright.runtime.status;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.LoopThread;
+import io.streamwright.processor.TaskId;
+import io.streamwright.task.TaskStatus;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
@@ -29,6 +34,9 @@ public final class StatusLoop implements AutoCloseable {
     private final LogClient log;
     private final PeriodicSummary summary;
     private final CountDownLatch closing = new CountDownLatch(1);
+    /** Each task's status when its commit count last changed. Confined to the thread. */
+    private final Map<TaskId, TaskStatus> atLastCommit = new HashMap<>();
+
     private final LoopThread thread;
 
     public StatusLoop(String name, StatusSources sources, LogClient log, long summaryIntervalMs) {
@@ -42,6 +50,7 @@ public final class StatusLoop implements AutoCloseable {
         while (!Uninterruptibles.awaitUninterruptibly(closing, TICK_MS, TimeUnit.MILLISECONDS)) {
             try {
                 LogProbe probe = sources.board().probe();
+                probe.served(newlyCommitted());
                 if (probe.isDue()) {
                     probe.start(log, positions());
                 }
@@ -50,6 +59,25 @@ public final class StatusLoop implements AutoCloseable {
                 LOG.warn("cannot update the status; processing is not affected", e);
             }
         }
+    }
+
+    /** Returns the inputs that have advanced in the tasks that have committed since the last call. */
+    private Set<TopicPartition> newlyCommitted() {
+        Map<TaskId, TaskStatus> statuses = sources.board().snapshot().statuses();
+        atLastCommit.keySet().retainAll(statuses.keySet());
+        Set<TopicPartition> advanced = new HashSet<>();
+        statuses.forEach((task, status) -> {
+            TaskStatus before = atLastCommit.putIfAbsent(task, status);
+            if (before != null
+                    && before.transactions().commits() != status.transactions().commits()) {
+                atLastCommit.put(task, status);
+                advanced.addAll(Maps.filterEntries(
+                                status.positions(),
+                                input -> input.getValue() > before.positions().getOrDefault(input.getKey(), 0L))
+                        .keySet());
+            }
+        });
+        return advanced;
     }
 
     private Map<TopicPartition, Long> positions() {

@@ -2,16 +2,26 @@ package io.streamwright.runtime.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 final class LogProbeTest {
+    private static final TopicPartition AVAILABLE = new TopicPartition("input", 0);
+    private static final TopicPartition UNAVAILABLE = new TopicPartition("input", 1);
+    private static final Map<TopicPartition, Long> POSITIONS = Map.of(AVAILABLE, 0L, UNAVAILABLE, 0L);
+
     private long nowMs;
 
     private final Clock clock = new Clock() {
@@ -39,5 +49,42 @@ final class LogProbeTest {
             probe.watch();
             assertThat(probe.isDue()).isTrue();
         }
+    }
+
+    @Test
+    void lateResponse_isNoOutageWhileTasksCommitInputOfItsPartitions() {
+        var probe = new LogProbe(clock);
+        probe.start(logWith(call -> {}), POSITIONS);
+        nowMs = 10_000;
+        assertThat(probe.outageMs()).hasValue(10_000);
+
+        probe.served(Set.of(AVAILABLE));
+
+        assertThat(probe.outageMs()).isEmpty();
+    }
+
+    @Test
+    void unavailablePartition_isAnOutageAlthoughTasksCommitInputOfOthers() {
+        var probe = new LogProbe(clock);
+        probe.start(logWith(Runnable::run), POSITIONS);
+        nowMs = 10_000;
+        probe.served(Set.of(AVAILABLE));
+        probe.start(logWith(call -> {}), POSITIONS);
+
+        probe.served(Set.of(AVAILABLE));
+
+        assertThat(probe.outageMs()).hasValue(10_000);
+    }
+
+    private static LogClient logWith(Executor calls) {
+        LogTopics topics = Reflection.newProxy(
+                LogTopics.class,
+                (proxy, method, arguments) -> Map.of(
+                        AVAILABLE,
+                        CompletableFuture.completedFuture(0L),
+                        UNAVAILABLE,
+                        CompletableFuture.failedFuture(new TimeoutException("no leader"))));
+        return Reflection.newProxy(
+                LogClient.class, (proxy, method, arguments) -> method.getName().equals("topics") ? topics : calls);
     }
 }
