@@ -153,6 +153,7 @@ final class KafkaLogClient implements LogClient {
                 config,
                 options.purpose(),
                 new DeletedTopics(admin, clock, options.purpose() == ReaderOptions.Purpose.INPUT),
+                clock,
                 () -> readers.remove(opened[0]));
         opened[0] = reader;
         readers.add(reader);

@@ -63,7 +63,7 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
      * The default {@code fetch.max.wait.ms} for input topics. It is short because a consumer has one fetch in flight
      * per broker, so after a resume or seek a partition waits this long for the fetch of idle ones.
      */
-    private static final int INPUT_FETCH_WAIT_MS = 20;
+    static final int INPUT_FETCH_WAIT_MS = 20;
 
     /** Lets the operating system size a socket buffer; the clients' fixed sizes are smaller than a batch. */
     private static final int AUTOMATIC_SOCKET_BUFFER = -1;
@@ -122,7 +122,8 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
                 Ints.saturatedCast(Math.min(HEARTBEAT_INTERVAL_MS, sessionMs / MIN_HEARTBEATS_PER_SESSION)));
         // This is also the rebalance timeout. A rebalance that times out before a silent static member's session does
         // keeps that member, and assigns tasks by its stale subscription.
-        long pollIntervalMs = number(settings, ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, DEFAULT_MAX_POLL_INTERVAL_MS);
+        long pollIntervalMs =
+                number(settings, ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, DEFAULT_MAX_POLL_INTERVAL_MS);
         settings.put(
                 ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG,
                 Ints.saturatedCast(Math.max(pollIntervalMs, MIN_SESSIONS_PER_REBALANCE * sessionMs)));

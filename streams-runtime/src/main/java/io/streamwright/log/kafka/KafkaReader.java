@@ -1,11 +1,14 @@
 package io.streamwright.log.kafka;
 
+import static io.streamwright.log.kafka.KafkaLogSettings.INPUT_FETCH_WAIT_MS;
+
 import com.google.common.collect.Sets;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.kafka.access.AclFailures;
+import io.streamwright.loop.Clock;
 import io.streamwright.loop.Owner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -49,10 +53,11 @@ final class KafkaReader implements LogReader {
     private final AclFailures acls;
     private final boolean intercepted;
     private final DeletedTopics deletedTopics;
+    private final IdleFetches idle;
     private final Runnable onClose;
     /**
      * Receives a permit on each {@code wakeup()}. A poll waits on it while no partition is assigned, when the consumer
-     * cannot be polled.
+     * cannot be polled, and between idle fetches.
      */
     private final Semaphore wakeups = new Semaphore(0);
 
@@ -89,6 +94,7 @@ final class KafkaReader implements LogReader {
             Map<String, Object> config,
             ReaderOptions.Purpose purpose,
             DeletedTopics deletedTopics,
+            Clock clock,
             Runnable onClose) {
         this.consumer = consumer;
         this.clientId = String.valueOf(config.get(ConsumerConfig.CLIENT_ID_CONFIG));
@@ -96,6 +102,8 @@ final class KafkaReader implements LogReader {
         this.acls = AclFailures.of(config);
         this.intercepted = config.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
         this.deletedTopics = deletedTopics;
+        this.idle = new IdleFetches(
+                clock, Objects.equals(config.get(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), INPUT_FETCH_WAIT_MS));
         this.onClose = onClose;
     }
 
@@ -163,6 +171,7 @@ final class KafkaReader implements LogReader {
             consumer.seek(partition, offset);
         }
         running = true;
+        idle.noteActivity();
     }
 
     private void requireAssigned(TopicPartition partition) {
@@ -201,6 +210,7 @@ final class KafkaReader implements LogReader {
         partitions.forEach(this::requireAssigned);
         partitions.forEach(paused::remove);
         consumer.resume(knownToConsumer(partitions));
+        idle.noteActivity();
     }
 
     @Override
@@ -216,9 +226,12 @@ final class KafkaReader implements LogReader {
             return List.of();
         }
         deletedTopics.check(positions);
-        ConsumerRecords<byte[], byte[]> polled;
         try {
-            polled = consumer.poll(timeout);
+            List<FetchedRecords> fetched = idle.isIdle() ? fetchWithPauses(timeout) : fetch(timeout);
+            if (!fetched.isEmpty()) {
+                idle.noteActivity();
+            }
+            return fetched;
         } catch (WakeupException woken) {
             wakeups.drainPermits();
             if (closed) {
@@ -231,6 +244,29 @@ final class KafkaReader implements LogReader {
         } catch (TopicAuthorizationException refused) {
             throw acls.explainTopic(refused, AclOperation.READ, refused.unauthorizedTopics());
         }
+    }
+
+    private List<FetchedRecords> fetchWithPauses(Duration timeout) {
+        long remainingMs = TimeUnit.MILLISECONDS.convert(timeout);
+        while (true) {
+            long pauseMs = idle.remainingPauseMs();
+            if (awaitWakeup(Duration.ofMillis(Math.min(pauseMs, remainingMs))) || pauseMs > remainingMs || closed) {
+                return List.of();
+            }
+            long fetchMs = Math.min(INPUT_FETCH_WAIT_MS, remainingMs - pauseMs);
+            remainingMs -= pauseMs + fetchMs;
+            List<FetchedRecords> fetched = fetch(Duration.ofMillis(fetchMs));
+            if (fetchMs == INPUT_FETCH_WAIT_MS) { // a shorter poll may have missed the response
+                idle.startPause();
+            }
+            if (!fetched.isEmpty() || remainingMs == 0) {
+                return fetched;
+            }
+        }
+    }
+
+    private List<FetchedRecords> fetch(Duration timeout) {
+        ConsumerRecords<byte[], byte[]> polled = consumer.poll(timeout);
         // An interceptor may drop the next offsets, without which no reader would get past a final marker.
         Map<TopicPartition, OffsetAndMetadata> nextOffsets = intercepted && polled.isEmpty()
                 ? VersionedCalls.advancedPositions(consumer, positions)
@@ -270,17 +306,20 @@ final class KafkaReader implements LogReader {
         }
     }
 
-    private void awaitWakeup(Duration timeout) {
+    /** Returns whether the wait was ended by {@link #wakeup}. */
+    private boolean awaitWakeup(Duration timeout) {
         try {
-            if (wakeups.tryAcquire(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
-                wakeups.drainPermits();
+            if (!wakeups.tryAcquire(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
+                return false;
             }
         } catch (InterruptedException interrupt) {
             throw new InterruptException(interrupt); // restores the interrupt status
         }
+        wakeups.drainPermits();
         if (closed) {
             close();
         }
+        return true;
     }
 
     private static List<LogRecord> records(List<ConsumerRecord<byte[], byte[]>> polled) {
