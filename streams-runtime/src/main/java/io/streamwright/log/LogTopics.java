@@ -178,6 +178,14 @@ public interface LogTopics {
                         .toList());
     }
 
+    /** Like {@link #lastCommittedOffsets(String)}, but only for the given partitions. */
+    default Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(
+            String groupId, Set<TopicPartition> partitions) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>(lastCommittedOffsets(groupId));
+        offsets.keySet().retainAll(partitions);
+        return offsets;
+    }
+
     /** Returns the ids of the groups that this client can see; none if the log cannot list them. */
     default Set<String> groupIds() {
         return Set.of();

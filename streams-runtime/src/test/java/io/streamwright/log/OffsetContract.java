@@ -80,6 +80,20 @@ interface OffsetContract extends LogContractSteps {
     }
 
     @Test
+    default void lastCommittedOffsetsOfSomePartitions_omitOthersAndThoseWithoutAnOffset() {
+        GroupMembership member = log().join("app");
+        TransactionalWriter writer = writer("w");
+        writer.begin();
+        writer.addOffsets(Map.of(P1, new OffsetAndMetadata(9, "meta")), member);
+        commit(writer);
+
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(log().topics().lastCommittedOffsets("app", Set.of(P0, P1)))
+                        .containsOnly(Map.entry(P1, new OffsetAndMetadata(9, "meta"))));
+        assertThat(log().topics().lastCommittedOffsets("app", Set.of(P0))).isEmpty();
+    }
+
+    @Test
     default void offsetsOfUndecidedTransaction_areUnstable() {
         // given a transaction whose offsets are on the log, as a batch was sent behind them
         GroupMembership member = log().join("app");

@@ -296,7 +296,9 @@ record KafkaTopics(
     public boolean mayReadAndWrite(String topic) {
         DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
         Set<AclOperation> allowed = newTopics
-                .ask(topic, () -> await(admin.describeTopics(Set.of(topic), options).topicNameValues(), topic))
+                .ask(
+                        topic,
+                        () -> await(admin.describeTopics(Set.of(topic), options).topicNameValues(), topic))
                 .authorizedOperations();
         return allowed == null || allowed.containsAll(Set.of(AclOperation.READ, AclOperation.WRITE));
     }
@@ -426,9 +428,19 @@ record KafkaTopics(
 
     @Override
     public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
+        return lastCommittedOffsets(groupId, new ListConsumerGroupOffsetsSpec());
+    }
+
+    @Override
+    public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId, Set<TopicPartition> partitions) {
+        return lastCommittedOffsets(groupId, new ListConsumerGroupOffsetsSpec().topicPartitions(partitions));
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(
+            String groupId, ListConsumerGroupOffsetsSpec which) {
         try {
-            Map<TopicPartition, OffsetAndMetadata> offsets =
-                    new HashMap<>(await(admin.listConsumerGroupOffsets(groupId).partitionsToOffsetAndMetadata()));
+            Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>(await(
+                    admin.listConsumerGroupOffsets(Map.of(groupId, which)).partitionsToOffsetAndMetadata(groupId)));
             offsets.values().removeIf(Objects::isNull);
             return offsets;
         } catch (GroupAuthorizationException refused) {

@@ -1,7 +1,6 @@
 package io.streamwright.task.time;
 
 import com.google.common.collect.Sets;
-import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
@@ -17,9 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -45,9 +44,6 @@ public final class EventTime {
      * time. A shorter watermark idle time overrides it.
      */
     private static final long EMPTY_COMMIT_INTERVAL_MS = 250;
-
-    /** How long an upstream task must have been behind its input, or silent, to be named as the reason for waiting. */
-    private static final long LAGGING_AFTER_MS = 1_000;
 
     private final TaskId task;
     private final SubTopology subTopology;
@@ -227,6 +223,9 @@ public final class EventTime {
 
     /** Notes that a transaction is open, whose commit will advance time. */
     public void transactionOpened(long nowMs) {
+        if (!transactionOpen) {
+            monitor.noteActivity(nowMs);
+        }
         transactionOpen = true;
         nextEmptyCommitMs =
                 nowMs + Math.min(EMPTY_COMMIT_INTERVAL_MS, monitor.settings().idleMs());
@@ -254,7 +253,7 @@ public final class EventTime {
                 || queues.stream()
                         .anyMatch(queue -> queue.size() > 0
                                 && layout.hasWatermark(queue.partition().topic()))
-                || watermarkedTopics().anyMatch(topic -> sample.tasksWithUnreadInput(topic) > 1);
+                || watermarkedTopics().anyMatch(topic -> sample.writersOf(topic).tasksWithUnreadInput() > 1);
     }
 
     /**
@@ -361,22 +360,14 @@ public final class EventTime {
     /** Returns the current times and what holds them back. */
     public TimeStatus status() {
         long watermarkMs = inputs.watermarkMs(IntStream.range(0, queues.size()).toArray());
-        // The committed offsets of a task that keeps up trail its input by up to two commits.
-        long laggingBeforeMs = LongMath.saturatedSubtract(
-                sample.timeMs() - LAGGING_AFTER_MS,
-                LongMath.saturatedMultiply(2, monitor.settings().commitIntervalMs()));
         return new TimeStatus(
                 taskTime.streamTime(),
                 watermarkMs == Long.MAX_VALUE ? SavedTimes.NONE : watermarkMs,
                 clocks.firstPending(subTopology::label),
-                slowestWriter(watermarkedTopics(), writer -> writer.caughtUpAtMs() < laggingBeforeMs),
-                slowestWriter(
-                        watermarkedTopics(),
-                        writer -> writer.idleAtMs() == UpstreamSample.NEVER
-                                && writer.quietSinceMs() < sample.timeMs() - LAGGING_AFTER_MS
-                                && !inputs.isSettled()),
+                slowestWriter(watermarkedTopics(), TopicWriters::lagging),
+                slowestWriter(watermarkedTopics(), TopicWriters::silent).filter(writer -> !inputs.isSettled()),
                 sample.throttled().contains(task)
-                        ? slowestWriter(outputs.keySet().stream(), writer -> true)
+                        ? slowestWriter(outputs.keySet().stream(), TopicWriters::slowestOfAll)
                         : Optional.empty());
     }
 
@@ -384,10 +375,10 @@ public final class EventTime {
         return queues.stream().map(queue -> queue.partition().topic()).filter(layout::hasWatermark);
     }
 
-    private Optional<TimeStatus.Writer> slowestWriter(Stream<String> topics, Predicate<WriterState> eligible) {
-        return topics.flatMap(topic -> sample.writers().getOrDefault(topic, List.of()).stream()
-                        .filter(eligible)
-                        .map(writer -> writer.of(topic)))
+    private Optional<TimeStatus.Writer> slowestWriter(
+            Stream<String> topics, Function<TopicWriters, Optional<WriterState>> slowestOfTopic) {
+        return topics.flatMap(
+                        topic -> slowestOfTopic.apply(sample.writersOf(topic)).map(writer -> writer.of(topic)).stream())
                 .min(Comparator.comparingLong(TimeStatus.Writer::timeMs));
     }
 

@@ -90,7 +90,7 @@ final class InputFloors {
     private long floorMs(long watermarkMs, String topic, long receivedMs) {
         long lagMs = Math.max(0, sample.readersOf(topic).partitionTimeMs() - receivedMs);
         // A watermark passes the topic's newest record if the writers' windows have closed without a result.
-        long beyondRecordsMs = Math.max(0, watermarkMs - sample.maxTimestamp(topic));
+        long beyondRecordsMs = Math.max(0, watermarkMs - sample.writersOf(topic).maxTimestamp());
         return Math.min(watermarkMs - lagMs, LongMath.saturatedAdd(receivedMs, beyondRecordsMs));
     }
 
@@ -109,7 +109,7 @@ final class InputFloors {
     private long receivedMs(Node node, String inputTopic) {
         return flow.outputTopics().stream()
                 .filter(topic -> flow.sinksOf(topic).contains(node.name()))
-                .mapToLong(sample::maxTimestamp)
+                .mapToLong(topic -> sample.writersOf(topic).maxTimestamp())
                 .findAny()
                 .orElseGet(() -> sample.readersOf(inputTopic).times().get(receivedKey(node)));
     }

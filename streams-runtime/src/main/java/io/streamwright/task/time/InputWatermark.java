@@ -1,7 +1,5 @@
 package io.streamwright.task.time;
 
-import static io.streamwright.task.time.UpstreamSample.highestPlausible;
-
 import com.google.common.math.LongMath;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
@@ -93,27 +91,19 @@ final class InputWatermark {
     }
 
     void update(UpstreamSample sample) {
-        List<WriterState> writers = sample.writers().get(queue.partition().topic());
+        TopicWriters writers = sample.writers().get(queue.partition().topic());
         if (writers == null || !sample.endOffsets().containsKey(queue.partition())) {
             return; // the sample is older than this task
         }
-        writtenMs = Math.min(
-                highestPlausible(writers, WriterState::watermarkMs, sample.wallClockMs()),
-                sample.maxTimestamp(queue.partition().topic()));
-        neverWritten = writers.stream()
-                .allMatch(writer -> writer.limitMs() == SavedTimes.NONE
-                        && writer.maxTimestamp() == SavedTimes.NONE
-                        && writer.caughtUpAtMs() == sample.timeMs());
-        heldBackMs = sample.heldBackMs(queue.partition().topic());
+        writtenMs = Math.min(writers.watermarkMs(), writers.maxTimestamp());
+        neverWritten = writers.neverWritten();
+        heldBackMs = writers.heldBackMs();
         noteFrontier(sample);
 
         Mark last = pending.isEmpty() ? applied : pending.getLast();
         long[] limitsMs = new long[queues.size()];
-        long newestInputMs = highestPlausible(writers, WriterState::inputTimeMs, sample.wallClockMs());
-        Arrays.setAll(limitsMs, input -> Math.max(last.limitsMs[input], slowestMs(writers, newestInputMs, input)));
-        long fastestMs =
-                writers.stream().mapToLong(WriterState::watermarkMs).max().orElseThrow();
-        long floorMs = Math.max(last.floorMs, Math.min(limitsMs[index], fastestMs));
+        Arrays.setAll(limitsMs, input -> Math.max(last.limitsMs[input], slowestMs(writers, input)));
+        long floorMs = Math.max(last.floorMs, Math.min(limitsMs[index], writers.fastestMs()));
         if (floorMs > last.floorMs || !Arrays.equals(limitsMs, last.limitsMs)) {
             if (pending.size() == MAX_ENTRIES) {
                 pending.removeLast();
@@ -146,13 +136,14 @@ final class InputWatermark {
 
     /** Like {@link #reachedMs}, but for the newest record that was written to any partition of the input's topic. */
     private long leadingMs(UpstreamSample sample, int input) {
-        long leadingMs = sample.leadingMs(queues.get(input).partition().topic());
+        long leadingMs = sample.writersOf(queues.get(input).partition().topic()).leadingMs();
         return input == index ? leadingMs : LongMath.saturatedSubtract(leadingMs, heldBackMs);
     }
 
-    private long slowestMs(List<WriterState> writers, long newestInputMs, int input) {
+    private long slowestMs(TopicWriters writers, int input) {
+        long newestInputMs = writers.inputTimeMs();
         long slowestMs = Long.MAX_VALUE;
-        for (WriterState writer : writers) {
+        for (WriterState writer : writers.slowest()) {
             Map.Entry<Long, long[]> idle = frontiers.floorEntry(writer.idleAtMs());
             long assumedMs = idle == null ? SavedTimes.NONE : idleTimeMs(writer, idle.getValue()[input], newestInputMs);
             slowestMs = Math.min(slowestMs, Math.max(writer.limitMs(), assumedMs));

@@ -8,6 +8,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.math.LongMath;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogTopics;
@@ -49,6 +50,9 @@ public final class UpstreamMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamMonitor.class);
     private static final long QUIET_SAMPLE_INTERVAL_MS = 500;
 
+    /** While the application is idle, the interval grows to a quarter of the time since it fell idle, up to this. */
+    private static final long MAX_IDLE_SAMPLE_INTERVAL_MS = 5_000;
+
     /**
      * The number of records that the tasks writing a repartition topic may together write beyond the event time of the
      * slowest one. A task that exceeds its share pauses. Applies only if downstream tasks buffer the records in memory.
@@ -85,6 +89,13 @@ public final class UpstreamMonitor {
     private volatile long urgentIntervalMs = SAMPLE_INTERVAL_MS;
     private volatile @Nullable Throwable failure;
     private volatile boolean wanted;
+    /** From when no watermark can advance without new input; {@link Long#MAX_VALUE} unless all input is committed. */
+    private volatile long idleFromMs = Long.MAX_VALUE;
+
+    private volatile long locallyActiveAtMs = Long.MIN_VALUE;
+    /** For each partition without a committed offset, the start offset that was last read. */
+    private Map<TopicPartition, Long> startOffsets = Map.of();
+
     private long changedAtMs;
     private long lastUnread;
 
@@ -136,7 +147,9 @@ public final class UpstreamMonitor {
      */
     UpstreamSample latest(long nowMs, boolean isUrgent) {
         wanted = true;
-        long dueMs = sampledAtMs + (isUrgent ? urgentIntervalMs : QUIET_SAMPLE_INTERVAL_MS);
+        long idleMs = LongMath.saturatedSubtract(nowMs, Math.max(idleFromMs, locallyActiveAtMs));
+        long idleIntervalMs = Math.min(MAX_IDLE_SAMPLE_INTERVAL_MS, idleMs / 4);
+        long dueMs = sampledAtMs + Math.max(idleIntervalMs, isUrgent ? urgentIntervalMs : QUIET_SAMPLE_INTERVAL_MS);
         if (background != null && nowMs >= dueMs && sampling.compareAndSet(false, true)) {
             background.execute(this::sampleInBackground);
         }
@@ -146,6 +159,11 @@ public final class UpstreamMonitor {
                     "cannot read the offsets of group " + applicationId + " for watermarks: " + cause, cause);
         }
         return latest;
+    }
+
+    /** Notes that a local task has work, so that the application is not idle whatever the last sample showed. */
+    void noteActivity(long nowMs) {
+        locallyActiveAtMs = nowMs;
     }
 
     private void sampleInBackground() {
@@ -160,6 +178,7 @@ public final class UpstreamMonitor {
                         e.toString());
             }
             failure = e;
+            idleFromMs = Long.MAX_VALUE;
             urgentIntervalMs = QUIET_SAMPLE_INTERVAL_MS;
             sampledAtMs = nowMs();
         } finally {
@@ -181,6 +200,7 @@ public final class UpstreamMonitor {
         OffsetReading reading = read(current);
         long timeMs = reading.timeMs();
         if (addedPartitions.check(current, timeMs)) {
+            idleFromMs = Long.MAX_VALUE;
             sampledAtMs = nowMs();
             return latest.version() + 1; // no task has seen it, so the application does not count as caught up
         }
@@ -199,22 +219,27 @@ public final class UpstreamMonitor {
             // Without the sources: a task that paused for one of its own inputs could never read that input.
             throttled.addAll(tooFarAhead(current, topic, states, backlog(topic::equals, reading)));
         }
+        Map<String, TopicWriters> summaries = Map.copyOf(Maps.transformValues(
+                writers,
+                states -> TopicWriters.of(states, timeMs, reading.wallClockMs(), settings.commitIntervalMs())));
         long unread = backlog(any -> true, reading);
         boolean changed = unread != lastUnread
                 || !reading.endOffsets().equals(latest.endOffsets())
-                || !limits(writers).equals(limits(latest.writers()));
+                || !limits(summaries).equals(limits(latest.writers()));
         lastUnread = unread;
         changedAtMs = changed ? timeMs : changedAtMs;
         boolean quiet = timeMs - changedAtMs - QUIET_SAMPLE_INTERVAL_MS > settings.idleMs();
         boolean catchingUp = unread > CATCH_UP_RECORDS && !mayThrottle(current);
         urgentIntervalMs = quiet || catchingUp ? QUIET_SAMPLE_INTERVAL_MS : SAMPLE_INTERVAL_MS;
+        idleFromMs =
+                quiet && unread == 0 && !settings.advancesWhenIdle() ? changedAtMs + settings.idleMs() : Long.MAX_VALUE;
         sampledAtMs = nowMs();
         latest = new UpstreamSample(
                 timeMs,
                 reading.wallClockMs(),
                 latest.version() + (changed ? 1 : 0),
                 reading.endOffsets(),
-                writers,
+                summaries,
                 reading.readers(),
                 throttled);
         return latest.version();
@@ -233,11 +258,27 @@ public final class UpstreamMonitor {
     }
 
     private Map<TopicPartition, OffsetAndMetadata> positions(Set<TopicPartition> partitions) {
-        Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>(topics.lastCommittedOffsets(applicationId));
-        Set<TopicPartition> neverCommitted = Set.copyOf(Sets.difference(partitions, positions.keySet()));
-        topics.startOffsets(neverCommitted)
-                .forEach((partition, offset) -> positions.put(partition, new OffsetAndMetadata(offset)));
+        Map<TopicPartition, OffsetAndMetadata> positions =
+                new HashMap<>(topics.lastCommittedOffsets(applicationId, partitions));
+        updateStartOffsets(Set.copyOf(Sets.difference(partitions, positions.keySet())));
+        startOffsets.forEach((partition, offset) -> positions.put(partition, new OffsetAndMetadata(offset)));
         return positions;
+    }
+
+    /**
+     * Reads no start offset again whose partition was empty in the last sample. If it has risen since, the partition
+     * seems to have unread records for one more sample, which only holds time back.
+     */
+    private void updateStartOffsets(Set<TopicPartition> neverCommitted) {
+        Map<TopicPartition, Long> known = new HashMap<>(Maps.filterEntries(
+                startOffsets,
+                start -> neverCommitted.contains(start.getKey())
+                        && start.getValue() == latest.endOffset(start.getKey())));
+        Set<TopicPartition> unknown = Set.copyOf(Sets.difference(neverCommitted, known.keySet()));
+        if (!unknown.isEmpty()) {
+            known.putAll(topics.startOffsets(unknown));
+        }
+        startOffsets = known;
     }
 
     private WriterTracker tracker(WatermarkLayout.Writer writer) {
@@ -273,9 +314,8 @@ public final class UpstreamMonitor {
                 .sum();
     }
 
-    private static Map<String, List<Long>> limits(Map<String, List<WriterState>> writers) {
-        return Maps.transformValues(
-                writers, states -> states.stream().map(WriterState::limitMs).toList());
+    private static Map<String, List<Long>> limits(Map<String, TopicWriters> writers) {
+        return Maps.transformValues(writers, TopicWriters::limitsMs);
     }
 
     private long nowMs() {

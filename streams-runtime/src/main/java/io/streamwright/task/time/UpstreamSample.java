@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param version increases when progress, committed offsets or end offsets change
  * @param endOffsets the end offsets of the tasks' input partitions, read after the progress so that they lie beyond
  *     every record that it covers
- * @param writers by repartition topic, the progress of each task that writes it, and of each {@link MergedSource}
+ * @param writers by repartition topic, the progress of the tasks that write it, and of each {@link MergedSource}
  * @param readers by repartition topic, what the tasks that read it have committed
  * @param throttled the tasks that must pause because they are too far ahead of other writers or of their readers
  */
@@ -26,7 +26,7 @@ record UpstreamSample(
         long wallClockMs,
         long version,
         Map<TopicPartition, Long> endOffsets,
-        Map<String, List<WriterState>> writers,
+        Map<String, TopicWriters> writers,
         Map<String, ReaderState> readers,
         Set<TaskId> throttled) {
     /**
@@ -45,26 +45,8 @@ record UpstreamSample(
         return readers.getOrDefault(topic, ReaderState.NONE);
     }
 
-    /** Returns the highest plausible timestamp written to a repartition topic; -1 if none is known. */
-    long maxTimestamp(String topic) {
-        return highestPlausible(writers.getOrDefault(topic, List.of()), WriterState::maxTimestamp, wallClockMs);
-    }
-
-    /**
-     * Returns the event time that the leading writer of a repartition topic has reached; -1 if none is known. Its
-     * watermark may still wait for idle tasks further upstream. Its timestamps do not, so with those the idle times of
-     * successive repartitions run together instead of adding up.
-     */
-    long leadingMs(String topic) {
-        return Math.max(
-                highestPlausible(writers.getOrDefault(topic, List.of()), WriterState::watermarkMs, wallClockMs),
-                LongMath.saturatedSubtract(maxTimestamp(topic), heldBackMs(topic)));
-    }
-
-    long heldBackMs(String topic) {
-        return writers.getOrDefault(topic, List.of()).stream()
-                .mapToLong(WriterState::heldBackMs)
-                .reduce(0, Math::max);
+    TopicWriters writersOf(String topic) {
+        return writers.getOrDefault(topic, TopicWriters.NONE);
     }
 
     /**
@@ -77,15 +59,6 @@ record UpstreamSample(
                 .filter(timeMs -> FutureTimestamps.isPlausible(timeMs, wallClockMs))
                 .max()
                 .orElse(SavedTimes.NONE);
-    }
-
-    /** Returns the number of tasks that write a repartition topic and have not committed all of their input. */
-    long tasksWithUnreadInput(String topic) {
-        return writers.getOrDefault(topic, List.of()).stream()
-                .filter(writer -> writer.lag() > 0)
-                .map(WriterState::task)
-                .distinct()
-                .count();
     }
 
     /**

@@ -51,8 +51,13 @@ final class WatermarkLayout {
             }
         }
         tasks.stream()
-                .filter(task -> needsTime(task.id()))
+                .filter(task -> settings.advancesWhenIdle() ? needsTime(task.id()) : readsOrWritesTracked(task))
                 .forEach(task -> partitions.addAll(task.inputs().keySet()));
+    }
+
+    private boolean readsOrWritesTracked(TaskSpec task) {
+        return task.inputs().keySet().stream().anyMatch(input -> tracked.contains(input.topic()))
+                || !Collections.disjoint(flow(task.id()).outputTopics(), tracked);
     }
 
     private void track(String topic, TimeSettings settings) {

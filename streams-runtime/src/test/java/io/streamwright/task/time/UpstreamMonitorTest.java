@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -51,6 +52,7 @@ class UpstreamMonitorTest implements Clock {
 
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
+    private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
     private final InputQueue queue = new InputQueue(SHUFFLED, null);
     private final InputWatermark watermark = new InputWatermark(List.of(queue), 0, false, new SavedTimes());
 
@@ -62,6 +64,8 @@ class UpstreamMonitorTest implements Clock {
     private int sourcePartitions = 2;
     private int rebalances;
     private int samples;
+    private int startOffsetRequests;
+    private Object requestedPartitions;
     private long nowMs;
 
     @BeforeEach
@@ -79,6 +83,10 @@ class UpstreamMonitorTest implements Clock {
         if (suppresses) {
             counts.suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
         }
+        monitor(builder);
+    }
+
+    private void monitor(StreamsBuilder builder) {
         topology = builder.build()
                 .blueprint(new StreamsConfig(Map.of("application.id", "app", "bootstrap.servers", "memory:unused")));
         layOutSources(2);
@@ -336,6 +344,88 @@ class UpstreamMonitorTest implements Clock {
         assertThatThrownBy(() -> watermarkAfter(IDLE_MS)).hasCause(failure);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 12", "1, 120"})
+    void silentApplication_isSampledEveryFiveSeconds_unlessInputIsUnread(long unread, int samplesPerMinute) {
+        commit(0, 1, 900);
+        endOffsets.put(source(1), unread);
+        samplesDuring(60_000);
+
+        assertThat(samplesDuring(60_000)).isEqualTo(samplesPerMinute);
+    }
+
+    @Test
+    void localTransactionAfterASilence_restoresFrequentSamplesAtOnce() {
+        EventTime time = downstreamTime(new TaskTime());
+        samplesDuring(60_000);
+        monitor.refresh();
+        samplesDuring(1_000);
+
+        commit(0, 1, 900);
+        time.transactionOpened(nowMs);
+
+        assertThat(samplesDuring(1_000)).isEqualTo(10);
+    }
+
+    @Test
+    void startOffsetOfAnUncommittedPartition_isReadAgainOnlyWhileItHasRecords() {
+        samplesDuring(10_000);
+        assertThat(startOffsetRequests).isEqualTo(1);
+
+        commit(0, 1, 900);
+        endOffsets.put(source(1), 5L);
+        samplesDuring(10_000);
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(-1);
+
+        startOffsets.put(source(1), 5L);
+        watermarkAfter(IDLE_MS);
+        assertThat(watermarkAfter(IDLE_MS)).as("after retention").isEqualTo(900);
+    }
+
+    @Test
+    void windowsWithoutARepartition_haveNoOffsetsRead() {
+        var builder = new StreamsBuilder();
+        TimeWindows windows = TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(1));
+        builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()).withName("source"))
+                .groupBy((key, value) -> value, Grouped.with("shuffle", Serdes.String(), Serdes.String()))
+                .windowedBy(windows)
+                .count();
+        builder.stream("direct", Consumed.with(Serdes.String(), Serdes.String()).withName("direct"))
+                .groupByKey()
+                .windowedBy(windows)
+                .count();
+        monitor(builder);
+        tasks = new ArrayList<>(tasks);
+        tasks.add(new TaskSpec(
+                new TaskId(2, 0), topology.subTopologies().get(2), Map.of(new TopicPartition("direct", 0), "direct")));
+
+        watermarkAfter(0);
+
+        assertThat(requestedPartitions).isEqualTo(Set.of(source(0), source(1), SHUFFLED));
+    }
+
+    @Test
+    void manyWriters_leaveOnlyTheSlowestBusyAndIdleOnesForEachReader() {
+        sourcePartitions = 512;
+        layOutSources(sourcePartitions);
+        IntStream.range(0, 512).forEach(partition -> commit(partition, 1, 1_000 + partition));
+        watermarkAfter(0);
+        IntStream.range(256, 512).forEach(partition -> commit(partition, 2, 2_000 + partition));
+        nowMs += IDLE_MS;
+
+        assertThat(monitor.latest(nowMs, true).writersOf(SHUFFLED.topic()).slowest())
+                .extracting(writer -> writer.task().partition())
+                .containsExactlyInAnyOrder(0, 256);
+    }
+
+    private int samplesDuring(long durationMs) {
+        int before = samples;
+        for (long endMs = nowMs + durationMs; nowMs < endMs; nowMs += EventTime.POLL_INTERVAL_MS) {
+            monitor.latest(nowMs, true);
+        }
+        return samples - before;
+    }
+
     private EventTime downstreamTime(TaskTime taskTime) {
         TaskSpec reader = tasks.get(tasks.size() - 1);
         SubTopology subTopology = topology.subTopologies().get(1);
@@ -393,10 +483,15 @@ class UpstreamMonitorTest implements Clock {
             return switch (method.getName()) {
                 case "lastCommittedOffsets" -> {
                     samples++;
+                    requestedPartitions = arguments[1];
                     yield committed;
                 }
                 case "partitionCounts" -> Map.of("in", sourcePartitions);
-                case "startOffsets" -> Maps.toMap((Collection<?>) arguments[0], partition -> 0L);
+                case "startOffsets" -> {
+                    startOffsetRequests++;
+                    yield Maps.toMap(
+                            (Collection<?>) arguments[0], partition -> startOffsets.getOrDefault(partition, 0L));
+                }
                 case "endOffsets" ->
                     Maps.toMap((Collection<?>) arguments[0], partition -> endOffsets.getOrDefault(partition, 0L));
                 default -> throw new UnsupportedOperationException(method.getName());
