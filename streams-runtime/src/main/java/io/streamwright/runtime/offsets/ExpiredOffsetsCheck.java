@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -45,13 +46,18 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
         if (inputs.containsAll(committed.keySet())) {
             Set<String> internal = internalTopics.stream().map(TopicSpec::name).collect(Collectors.toSet());
             if (committed.isEmpty()) {
-                requireUnwritten(
+                requireUnwritten(List.of(new Uncommitted(
                         inputs,
                         partitions(
                                 tasks,
-                                used -> internal.contains(used.topicPartition().topic())));
+                                used -> internal.contains(used.topicPartition().topic())))));
             } else {
-                tasks.forEach(task -> verifyTask(task, committed.keySet()));
+                requireUnwritten(tasks.stream()
+                        .map(task -> new Uncommitted(
+                                partitions(List.of(task), TaskTopicPartition::isSource),
+                                partitions(List.of(task), used -> !used.isSource())))
+                        .filter(task -> Collections.disjoint(task.inputs(), committed.keySet()))
+                        .toList());
             }
         }
         history.lookUpIds(inputs);
@@ -59,24 +65,33 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
         history.saveIfDue();
     }
 
-    private void verifyTask(TaskInfo task, Set<TopicPartition> committed) {
-        Set<TopicPartition> inputs = partitions(List.of(task), TaskTopicPartition::isSource);
-        if (Collections.disjoint(inputs, committed)) {
-            requireUnwritten(inputs, partitions(List.of(task), used -> !used.isSource()));
-        }
-    }
-
-    private void requireUnwritten(Set<TopicPartition> inputs, Set<TopicPartition> internal) {
-        Map<TopicPartition, Long> written = Maps.filterValues(log.topics().stableOffsets(internal), end -> end > 0);
+    /** Looks up the offsets for all candidates together, since every task that was idle so far is one. */
+    private void requireUnwritten(List<Uncommitted> candidates) {
+        Map<TopicPartition, Long> written =
+                Maps.filterValues(log.topics().stableOffsets(union(candidates, Uncommitted::internal)), end -> end > 0);
         if (written.isEmpty()) {
             return;
         }
-        List<String> atRisk = log.topics().endOffsets(inputs).entrySet().stream()
+        Map<TopicPartition, Long> inputEnds = log.topics().endOffsets(union(candidates, Uncommitted::inputs));
+        for (Uncommitted candidate : candidates) {
+            requireUnwritten(
+                    Maps.filterKeys(inputEnds, candidate.inputs()::contains),
+                    Maps.filterKeys(written, candidate.internal()::contains));
+        }
+    }
+
+    private static Set<TopicPartition> union(
+            List<Uncommitted> candidates, Function<Uncommitted, Set<TopicPartition>> partitions) {
+        return candidates.stream().map(partitions).flatMap(Set::stream).collect(Collectors.toSet());
+    }
+
+    private void requireUnwritten(Map<TopicPartition, Long> inputEnds, Map<TopicPartition, Long> written) {
+        List<String> atRisk = inputEnds.entrySet().stream()
                 .filter(input -> input.getValue() > 0 && !history.contains(input.getKey()))
                 .map(input -> input.getKey().toString())
                 .sorted()
                 .toList();
-        if (atRisk.isEmpty()) {
+        if (atRisk.isEmpty() || written.isEmpty()) {
             return;
         }
         Map<TopicPartition, Long> starts = log.topics().startOffsets(written.keySet());
@@ -85,7 +100,7 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
                         starts.getOrDefault(end.getKey(), 0L) > 0 || hasCommittedRecord(end.getKey(), end.getValue()))
                 .map(Map.Entry::getKey)
                 .findFirst();
-        if (witness.isPresent() && !hasOffsetsByNow(inputs)) {
+        if (witness.isPresent() && !hasOffsetsByNow(inputEnds.keySet())) {
             throw new ExpiredOffsetsException(groupId, atRisk, "the application has written " + witness.get());
         }
     }
@@ -114,4 +129,7 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
                 .map(TaskTopicPartition::topicPartition)
                 .collect(Collectors.toSet());
     }
+
+    /** Input partitions without committed offsets, and the internal partitions that processing them writes. */
+    private record Uncommitted(Set<TopicPartition> inputs, Set<TopicPartition> internal) {}
 }
