@@ -51,6 +51,7 @@ public enum LogCall {
     /**
      * Polling to restore a store: {@link io.streamwright.log.LogReader#poll} on a consumer that is assigned only topics
      * named {@code *-changelog}. Reading a source topic that serves as a changelog counts as {@link #POLL} instead.
+     * A failed poll affects all tasks of a sub-topology that are restoring on that thread.
      */
     RESTORE,
     /** Closing a consumer: {@link io.streamwright.log.LogReader#close}. */
