@@ -47,6 +47,9 @@ final class RocksDbSettings {
     private static final int BACKGROUND_JOBS = 2;
     private static final int LOG_FILES = 2;
 
+    /** RocksDB starts this many threads for each column family that it opens, even an empty one; by default 16. */
+    private static final int FILE_OPENING_THREADS = 2;
+
     private static final Cache CACHE;
     private static final WriteBufferManager WRITE_BUFFERS;
     private static final BloomFilter FILTER;
@@ -68,6 +71,7 @@ final class RocksDbSettings {
                 .setAtomicFlush(true)
                 .setWriteBufferManager(WRITE_BUFFERS)
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
+                .setMaxFileOpeningThreads(FILE_OPENING_THREADS)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setStatsDumpPeriodSec(0)
                 .setKeepLogFileNum(LOG_FILES);
