@@ -68,7 +68,8 @@ final class GlobalLoop implements AutoCloseable {
         this.tracker = new RestoreTracker(services.restoreReports(), task.view());
         this.follower = new ChangelogFollower(
                 log, services.settings().applicationId(), ChangelogFollower.Role.GLOBAL, tracker, services.clock());
-        this.retries = new FollowerRetries(() -> "global topics " + topics, follower::isPositioned, settings.errors(), services.supervisor());
+        this.retries = new FollowerRetries(
+                () -> "global topics " + topics, follower::isPositioned, settings.errors(), services.supervisor());
         this.metrics = services.metrics().taskGroup(name, TaskEnvironment.GLOBAL);
         task.publishMetrics(metrics);
         services.localTasks().opened(task);

@@ -136,7 +136,8 @@ final class RestorerTest {
     }
 
     private RestoreProcess start(int task, int records, CompletableFuture<Void> prerequisite) {
-        IntStream.range(0, records).forEach(key -> log.partition(changelog(task)).record("key " + key, "1"));
+        IntStream.range(0, records)
+                .forEach(key -> log.partition(changelog(task)).record("key " + key, "1"));
         TaskStores stores = new TaskSetup(directory.resolve("task" + task))
                 .with(new TaskStore(
                         TaskSetup.strings(StoreLocation.IN_MEMORY, STORE), Optional.of(changelog(task)), true))

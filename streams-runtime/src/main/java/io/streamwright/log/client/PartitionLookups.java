@@ -59,7 +59,8 @@ public final class PartitionLookups {
     }
 
     /** Looks up an offset of each partition. */
-    public CompletableFuture<Map<TopicPartition, Long>> offsets(Collection<TopicPartition> partitions, OffsetQuery query) {
+    public CompletableFuture<Map<TopicPartition, Long>> offsets(
+            Collection<TopicPartition> partitions, OffsetQuery query) {
         return offsets.computeIfAbsent(
                         query,
                         any -> new BatchedLookup<>(

@@ -84,7 +84,10 @@ public final class OffsetHistory {
 
     /** Looks up the ids of the partitions' topics in one request, so that {@link #note} need not wait for them. */
     synchronized void lookUpIds(Collection<TopicPartition> partitions) {
-        topics.topicIds(partitions.stream().map(TopicPartition::topic).distinct().toList())
+        topics.topicIds(partitions.stream()
+                        .map(TopicPartition::topic)
+                        .distinct()
+                        .toList())
                 .forEach((topic, id) -> topicIds.put(topic, id.toString()));
     }
 

@@ -42,7 +42,8 @@ public final class FollowerRetries {
      * @param subject describes the topics being read, for log and error messages
      * @param positioned whether the lookups that precede reading have succeeded
      */
-    public FollowerRetries(Supplier<String> subject, BooleanSupplier positioned, ErrorRules errors, Supervisor supervisor) {
+    public FollowerRetries(
+            Supplier<String> subject, BooleanSupplier positioned, ErrorRules errors, Supervisor supervisor) {
         this.subject = subject;
         this.positioned = positioned;
         this.errors = errors;

@@ -56,7 +56,10 @@ final class StandbyLoop {
         this.follower = new ChangelogFollower(
                 log, settings.applicationId(), ChangelogFollower.Role.STANDBY, progress, settings.clock());
         this.retries = new FollowerRetries(
-                () -> "changelogs of standby tasks " + assigned, follower::isPositioned, settings.errors(), support.supervisor());
+                () -> "changelogs of standby tasks " + assigned,
+                follower::isPositioned,
+                settings.errors(),
+                support.supervisor());
     }
 
     /** Replaces the assigned tasks. Thread-safe. */

@@ -118,7 +118,8 @@ public final class TaskInputs {
         Map.copyOf(lost).forEach((partition, offset) -> {
             InputQueue queue = queues.queue(partition);
             if (queue.size() == 0) {
-                CompletableFuture<Long> reset = resets.computeIfAbsent(partition, any -> lookUpReset(partition, offset));
+                CompletableFuture<Long> reset =
+                        resets.computeIfAbsent(partition, any -> lookUpReset(partition, offset));
                 if (reset.isDone()) {
                     lost.remove(partition);
                     resets.remove(partition);
