@@ -178,7 +178,7 @@ final class KafkaLogClient implements LogClient {
     private KafkaWriter openWriter(WriterOptions options, RecordChecks checks) {
         checkOpen();
         OptionalInt partitions = limits.partitionsOf(options.load());
-        ends.completeLastAbort(options);
+        ends.missingMarkers().write(options);
         ProducerSizing sizing = new ProducerSizing(
                 Runtime.getRuntime().maxMemory(), options.load().writers(), partitions, limits.leastMessageBytes());
         Map<String, Object> config = settings.producer(options, sizing);
@@ -186,6 +186,7 @@ final class KafkaLogClient implements LogClient {
         Producer<byte[], byte[]> producer = make("a producer", () -> clients.getProducer(config));
         try {
             producer.initTransactions();
+            ends.missingMarkers().writeForAbandoned(options.transactionalId());
         } catch (RuntimeException failure) {
             producer.close(Duration.ZERO);
             throw acls.explainTransactionalId(

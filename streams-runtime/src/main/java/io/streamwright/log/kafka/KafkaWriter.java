@@ -76,6 +76,8 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     // Volatile: the owner and the producer's dying thread each set one and then read the other, so one sees both.
     private volatile @Nullable CompletableFuture<?> lastReply;
     private volatile @Nullable KafkaException death;
+    // Volatile: any thread may close the writer.
+    private volatile @Nullable OpenTransaction withoutCommitRequest;
 
     /**
      * Creates a writer that runs its transactions on {@code producer}.
@@ -221,6 +223,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         if (!open.isBegun()) {
             producer.beginTransaction();
             open.begun(clock.nanoTime());
+            withoutCommitRequest = open;
         }
     }
 
@@ -351,6 +354,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             order.endEmpty();
             return CompletableFuture.completedFuture(CommitResult.NOTHING_WRITTEN);
         }
+        withoutCommitRequest = null;
         return end(open, true, () -> commit(open));
     }
 
@@ -397,7 +401,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         }
         ends.awaitVisible(transactionalId);
         if (isTooOld(open)) { // a restarting broker may have aborted it
-            ends.completeLastAbort(options);
+            ends.missingMarkers().write(options);
         }
         return null;
     }
@@ -445,6 +449,10 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     public void close() {
         if (!order.isClosed()) {
             order.close();
+            OpenTransaction abandoned = withoutCommitRequest;
+            if (abandoned != null) {
+                ends.missingMarkers().abandoned(transactionalId, abandoned.partitions());
+            }
             // The producer waits for its I/O thread, which may be waiting for a frozen broker.
             try {
                 blockingCalls.execute(this::closeProducer);

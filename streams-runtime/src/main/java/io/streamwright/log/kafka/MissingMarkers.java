@@ -2,13 +2,17 @@ package io.streamwright.log.kafka;
 
 import static io.streamwright.log.kafka.KafkaFailures.await;
 
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import io.streamwright.log.WriterOptions;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AbortTransactionOptions;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
@@ -41,7 +45,11 @@ import org.slf4j.LoggerFactory;
  * (KIP-890) the epoch identifies it, because the end of each transaction adds one. With earlier versions, an open
  * transaction of the same epoch may be a previous, committed one, so it is only reported.
  *
- * <p>Thread-safe.
+ * <p>Opening a transactional id also aborts its transaction, and the coordinator forgets the outcome at once. This class
+ * therefore remembers a transaction that was abandoned without a commit request, and the id is not usable until every
+ * partition of that transaction has been checked.
+ *
+ * <p>Thread-safe, if a transactional id is opened by one thread at a time.
  */
 final class MissingMarkers {
     private static final Logger LOG = LoggerFactory.getLogger(MissingMarkers.class);
@@ -50,8 +58,19 @@ final class MissingMarkers {
 
     private final Admin admin;
 
+    /** By transactional id: the written partitions of a transaction that its writer left without a commit request. */
+    private final Map<String, Set<TopicPartition>> abandoned = new ConcurrentHashMap<>();
+
+    /** By transactional id: an abandoned transaction as the coordinator knew it, until its markers have been checked. */
+    private final Map<String, Aborted> unchecked = new ConcurrentHashMap<>();
+
     MissingMarkers(Admin admin) {
         this.admin = admin;
+    }
+
+    /** Records that a writer was closed with a transaction that can only be aborted. */
+    void abandoned(String transactionalId, Set<TopicPartition> written) {
+        abandoned.put(transactionalId, written);
     }
 
     /**
@@ -63,9 +82,37 @@ final class MissingMarkers {
      * @throws KafkaException if the transaction is open somewhere and could not be aborted
      */
     void write(WriterOptions writer) {
-        lastTransaction(writer)
-                .filter(last -> last.state() == TransactionState.COMPLETE_ABORT)
+        String id = writer.transactionalId();
+        Optional<TransactionDescription> last = lastTransaction(writer);
+        Set<TopicPartition> written = abandoned.remove(id);
+        if (written != null) {
+            last.flatMap(found -> Aborted.of(found, written)).ifPresent(aborted -> unchecked.put(id, aborted));
+        }
+        last.filter(found -> found.state() == TransactionState.COMPLETE_ABORT)
                 .ifPresent(aborted -> write(writer, aborted));
+    }
+
+    /**
+     * Finishes the abort of an abandoned transaction. Call it after {@link #write} and the initialization of the id.
+     *
+     * @throws TimeoutException if one of its partitions has no leader; the id must not be used, but opened again
+     */
+    void writeForAbandoned(String transactionalId) {
+        Aborted aborted = unchecked.get(transactionalId);
+        if (aborted == null) {
+            return;
+        }
+        Map<TopicPartition, Boolean> hasLeader = leadersOf(
+                aborted.partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        hasLeader.keySet().retainAll(aborted.partitions);
+        write(transactionalId, aborted.producerId, aborted.epoch, withLeader(hasLeader, true));
+        Set<TopicPartition> waiting = withLeader(hasLeader, false);
+        if (!waiting.isEmpty()) {
+            unchecked.put(transactionalId, new Aborted(aborted.producerId, aborted.epoch, waiting));
+            throw new TimeoutException("the aborted transaction of " + transactionalId + " may still be open in "
+                    + waiting + ", which have no leader; the next commit could make its records visible");
+        }
+        unchecked.remove(transactionalId);
     }
 
     private Optional<TransactionDescription> lastTransaction(WriterOptions writer) {
@@ -88,7 +135,20 @@ final class MissingMarkers {
 
     /** Writes the markers that are missing for a transaction that the coordinator has aborted. */
     void write(WriterOptions writer, TransactionDescription aborted) {
-        List<TopicPartition> partitions = partitionsOf(writer);
+        Set<String> topics = new HashSet<>(writer.load().topics());
+        topics.addAll(writer.load().changelogs());
+        topics.add(OFFSETS_TOPIC);
+        write(
+                writer.transactionalId(),
+                aborted.producerId(),
+                aborted.producerEpoch() - 1,
+                withLeader(leadersOf(topics), true));
+    }
+
+    private void write(String transactionalId, long producerId, int epoch, Set<TopicPartition> partitions) {
+        if (partitions.isEmpty()) {
+            return;
+        }
         DescribeProducersResult states =
                 admin.describeProducers(partitions, new DescribeProducersOptions().timeoutMs(TIMEOUT_MS));
         for (TopicPartition partition : partitions) {
@@ -96,31 +156,30 @@ final class MissingMarkers {
                     .map(state -> state.activeProducers())
                     .orElse(List.of());
             for (ProducerState producer : producers) {
-                if (producer.producerId() == aborted.producerId()
-                        && producer.producerEpoch() == aborted.producerEpoch() - 1
+                if (producer.producerId() == producerId
+                        && producer.producerEpoch() == epoch
                         && producer.currentTransactionStartOffset().isPresent()) {
-                    abort(writer.transactionalId(), partition, producer);
+                    abort(transactionalId, partition, producer);
                 }
             }
         }
     }
 
-    private List<TopicPartition> partitionsOf(WriterOptions writer) {
-        Set<String> topics = new HashSet<>(writer.load().topics());
-        topics.addAll(writer.load().changelogs());
-        topics.add(OFFSETS_TOPIC);
+    /** Returns whether each partition has a leader. Topics that are deleted or may not be described are left out. */
+    private Map<TopicPartition, Boolean> leadersOf(Set<String> topics) {
         DescribeTopicsResult described =
                 admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS));
-        List<TopicPartition> partitions = new ArrayList<>();
-        described
-                .topicNameValues()
-                .forEach((topic, description) -> ifAvailable(description, topic)
-                        .ifPresent(found -> found.partitions().stream()
-                                .filter(partition -> partition.leader() != null
-                                        && !partition.leader().isEmpty())
-                                .forEach(partition ->
-                                        partitions.add(new TopicPartition(topic, partition.partition())))));
-        return partitions;
+        Map<TopicPartition, Boolean> hasLeader = new HashMap<>();
+        described.topicNameValues().forEach((topic, description) -> ifAvailable(description, topic)
+                .ifPresent(found -> found.partitions()
+                        .forEach(partition -> hasLeader.put(
+                                new TopicPartition(topic, partition.partition()),
+                                partition.leader() != null && !partition.leader().isEmpty()))));
+        return hasLeader;
+    }
+
+    private static Set<TopicPartition> withLeader(Map<TopicPartition, Boolean> hasLeader, boolean wanted) {
+        return Set.copyOf(Maps.filterValues(hasLeader, has -> has == wanted).keySet());
     }
 
     /** Returns empty if the request was refused, for example because the documented ACLs do not allow it. */
@@ -167,5 +226,27 @@ final class MissingMarkers {
                 .finalizedFeatures()
                 .get("transaction.version");
         return VersionedCalls.HAS_TRANSACTION_VERSION_2 && version != null && version.maxVersionLevel() >= 2;
+    }
+
+    /**
+     * A transaction that is aborted, or certain to be.
+     *
+     * @param epoch the producer epoch of its records
+     */
+    private record Aborted(long producerId, int epoch, Set<TopicPartition> partitions) {
+        /**
+         * Identifies an abandoned transaction; empty if it never reached the coordinator.
+         *
+         * @param written used if the coordinator has completed the abort, and no longer knows the partitions
+         */
+        static Optional<Aborted> of(TransactionDescription last, Set<TopicPartition> written) {
+            long id = last.producerId();
+            return switch (last.state()) {
+                case ONGOING -> Optional.of(new Aborted(id, last.producerEpoch(), last.topicPartitions()));
+                case PREPARE_ABORT -> Optional.of(new Aborted(id, last.producerEpoch() - 1, last.topicPartitions()));
+                case COMPLETE_ABORT -> Optional.of(new Aborted(id, last.producerEpoch() - 1, written));
+                default -> Optional.empty();
+            };
+        }
     }
 }

@@ -4,7 +4,9 @@ import io.streamwright.log.CommitResult;
 import io.streamwright.log.kafka.RecordChecks.PartitionCheck;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * use only concurrent fields and may be called from producer and blocking-call threads.
  */
 final class OpenTransaction {
-    private final Map<TopicPartition, Destination> destinations = new HashMap<>();
+    private final Map<TopicPartition, Destination> destinations = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     // Volatile: set by the committing thread, read by the owner.
     private volatile boolean outcomeUnknown;
@@ -49,6 +51,11 @@ final class OpenTransaction {
     @Nullable
     Destination destination(TopicPartition partition) {
         return destinations.get(partition);
+    }
+
+    /** Returns the partitions that have been written. Thread-safe. */
+    Set<TopicPartition> partitions() {
+        return Set.copyOf(destinations.keySet());
     }
 
     Destination addDestination(TopicPartition partition, PartitionCheck check, Consumer<Exception> onFailure) {

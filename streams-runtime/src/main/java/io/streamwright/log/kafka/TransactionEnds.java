@@ -1,6 +1,5 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.time.Duration;
@@ -30,6 +29,7 @@ final class TransactionEnds {
 
     private final Admin admin;
     private final Clock clock;
+    private final MissingMarkers missingMarkers;
 
     /**
      * The transactional ids whose last commit may not be visible to readers yet. Each value is a unique token, so that
@@ -40,6 +40,7 @@ final class TransactionEnds {
     TransactionEnds(Admin admin, Clock clock) {
         this.admin = admin;
         this.clock = clock;
+        this.missingMarkers = new MissingMarkers(admin);
     }
 
     /**
@@ -50,9 +51,9 @@ final class TransactionEnds {
         await(Set.of(transactionalId), LIMIT);
     }
 
-    /** Writes the markers that a writer's last transaction lacks if it was aborted; see {@link MissingMarkers#write}. */
-    void completeLastAbort(WriterOptions writer) {
-        new MissingMarkers(admin).write(writer);
+    /** Returns the repair of aborts that brokers left incomplete. */
+    MissingMarkers missingMarkers() {
+        return missingMarkers;
     }
 
     /**

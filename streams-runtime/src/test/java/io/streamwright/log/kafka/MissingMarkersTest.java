@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.clients.admin.AbortTransactionOptions;
@@ -26,6 +27,7 @@ import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -33,6 +35,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +45,7 @@ import org.junit.jupiter.api.Test;
 final class MissingMarkersTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final Duration SHORT = Duration.ofSeconds(3);
+    private static final int PEER = 2;
 
     private final KafkaBroker broker = KafkaBroker.shared();
     private final LogClient log = Logs.open(broker.address(), Map.of());
@@ -91,6 +95,41 @@ final class MissingMarkersTest {
             begin(writer, "committed");
             writer.commit().join();
             assertThat(committedValues(writer)).containsExactly("committed");
+        }
+    }
+
+    @Test
+    void partitionOfAnAbandonedTransactionHasNoLeader_idOpensOnlyAfterItsMarkerIsWritten() {
+        WriterOptions options = options("markers-leaderless", LONG);
+        TransactionalWriter abandoned = log.openWriter(options); // creates Kafka's own topic before the peer starts
+        try (KafkaBroker peer = broker.startPeer(PEER, Map.of())) {
+            KafkaFailures.await(admin.createTopics(
+                            Set.of(new NewTopic(options.transactionalId(), Map.of(0, List.of(PEER)))))
+                    .all());
+            await().atMost(LONG).ignoreExceptions().until(() -> stableOffset(abandoned) == 0);
+            begin(abandoned, "aborted");
+            awaitRecord(abandoned);
+            peer.stop();
+            abandoned.close();
+
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatThrownBy(() -> log.openWriter(options))
+                        .isInstanceOf(TimeoutException.class)
+                        .hasMessageContaining("[markers-leaderless-0], which have no leader");
+            }
+            assertThat(describe(abandoned).state()).as("other partitions are released").isEqualTo(TransactionState.EMPTY);
+
+            peer.start();
+            TransactionalWriter reopened = await().atMost(LONG)
+                    .ignoreException(TimeoutException.class)
+                    .until(() -> log.openWriter(options), Objects::nonNull);
+            assertThat(stableOffset(reopened)).as("after the marker").isEqualTo(2);
+            begin(reopened, "committed");
+            reopened.commit().join();
+            assertThat(committedValues(reopened)).containsExactly("committed");
+        } finally {
+            KafkaFailures.await(admin.deleteTopics(Set.of(options.transactionalId())).all());
+            KafkaFailures.await(admin.unregisterBroker(PEER).all());
         }
     }
 
