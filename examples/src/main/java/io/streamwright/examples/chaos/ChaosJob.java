@@ -60,7 +60,7 @@ public final class ChaosJob extends Job {
     @Option(
             names = "--brokers",
             paramLabel = "N",
-            description = "The number of brokers (default: 1). From 3, topics have three replicas, two of them in sync.")
+            description = "The number of brokers (default: 1). From 3, topics have 3 replicas, and need 2 in sync.")
     @Between(max = MAX_BROKERS)
     Optional<Integer> brokers = Optional.empty();
 
