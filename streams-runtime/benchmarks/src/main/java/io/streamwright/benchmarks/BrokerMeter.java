@@ -23,6 +23,7 @@ final class BrokerMeter implements AutoCloseable {
 
     private final JMXConnector connector;
 
+    @SuppressWarnings("BanJNDI") // the address is that of our own child process
     BrokerMeter(long brokerPid) throws IOException {
         try {
             VirtualMachine broker = VirtualMachine.attach(Long.toString(brokerPid));
