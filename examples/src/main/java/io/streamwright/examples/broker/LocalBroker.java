@@ -86,7 +86,8 @@ public final class LocalBroker implements AutoCloseable {
                 node.port,
                 KafkaLauncher.broker(jvmOptions, classPath, arguments)
                         .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile(directory).toFile())));
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                                logFile(directory).toFile())));
     }
 
     /** Checks the lock that a running broker holds on its data directory. */

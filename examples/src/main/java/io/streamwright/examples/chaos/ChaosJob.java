@@ -180,7 +180,11 @@ public final class ChaosJob extends Job {
         if (restarts.isPresent() && !kafka) {
             throw new UsageException("--restarts needs --kafka: no other broker can be restarted");
         }
-        if (!kafka && (brokers.isPresent() || brokerVersion.isPresent() || !brokerSettings.isEmpty() || brokerPauses > 0)) {
+        if (!kafka
+                && (brokers.isPresent()
+                        || brokerVersion.isPresent()
+                        || !brokerSettings.isEmpty()
+                        || brokerPauses > 0)) {
             throw new UsageException("--brokers and the --broker-* options need --kafka");
         }
         if (!usesKafka() && (pauses > 0 || standbys.isPresent() || otherBuild.isPresent())) {
@@ -206,11 +210,16 @@ public final class ChaosJob extends Job {
 
     private void injectFaults(LedgerLog ledgerLog, Ledgers ledgers) throws IOException, InterruptedException {
         List<Fault> schedule = Fault.schedule(Map.of(
-                Fault.Kind.KILL, (long) kills,
-                Fault.Kind.BROKER_RESTART, brokerRestarts(),
-                Fault.Kind.PAUSE, pauses,
-                Fault.Kind.BROKER_PAUSE, brokerPauses,
-                Fault.Kind.REPLACEMENT, otherBuild.isPresent() ? 2L * ledgerLog.ledgers() : 0));
+                Fault.Kind.KILL,
+                (long) kills,
+                Fault.Kind.BROKER_RESTART,
+                brokerRestarts(),
+                Fault.Kind.PAUSE,
+                pauses,
+                Fault.Kind.BROKER_PAUSE,
+                brokerPauses,
+                Fault.Kind.REPLACEMENT,
+                otherBuild.isPresent() ? 2L * ledgerLog.ledgers() : 0));
         try (var injector = new FaultInjector(console, ledgerLog, ledgers, Duration.ofSeconds(pauseSeconds), seed)) {
             for (Fault fault : schedule) {
                 injector.inject(fault);

@@ -35,7 +35,8 @@ final class LedgerProcess implements AutoCloseable {
      *
      * @param directory the directory for the output file, {@code <name>.log}
      */
-    static LedgerProcess start(Path home, LedgerBuild build, List<String> options, Path directory, String name) throws IOException {
+    static LedgerProcess start(Path home, LedgerBuild build, List<String> options, Path directory, String name)
+            throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_OPTIONS);

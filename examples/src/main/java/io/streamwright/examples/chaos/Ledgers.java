@@ -49,7 +49,8 @@ final class Ledgers implements AutoCloseable {
         boolean first = running.isEmpty();
         for (int number = 0; number < ledgerLog.ledgers(); number++) {
             if (!running.containsKey(number)) {
-                List<String> more = new ArrayList<>(List.of("--payments", ENDLESS, "--rate", String.valueOf(commands.rate)));
+                List<String> more =
+                        new ArrayList<>(List.of("--payments", ENDLESS, "--rate", String.valueOf(commands.rate)));
                 more.addAll(inspectors.optionsOf(number));
                 start(number, more);
             }

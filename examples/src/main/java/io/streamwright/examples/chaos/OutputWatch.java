@@ -32,11 +32,15 @@ final class OutputWatch implements AutoCloseable {
     OutputWatch(String address) {
         consumer = new KafkaConsumer<>(
                 Map.of(
-                        ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, address,
-                        ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed",
-                        ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest",
+                        ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
+                        address,
+                        ConsumerConfig.ISOLATION_LEVEL_CONFIG,
+                        "read_committed",
+                        ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
+                        "earliest",
                         // Its own wait for a frozen broker must not be what is measured.
-                        ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_000),
+                        ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG,
+                        2_000),
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer());
         reading = CompletableFuture.runAsync(this::read, task -> new Thread(task, "output-watch").start());

@@ -99,7 +99,8 @@ public final class LedgerJob extends Job {
                 LogClient log = data.openLog("ledger")) {
             Properties settings = data.settings(LedgerTopology.APPLICATION_ID, options.workers());
             settings.putAll(overrides);
-            Supplier<WatchedApp> start = () -> WatchedApp.start(LedgerTopology.topology(), settings, progress, inspection);
+            Supplier<WatchedApp> start =
+                    () -> WatchedApp.start(LedgerTopology.topology(), settings, progress, inspection);
             if (join) {
                 share(log, data, start, progress, stop);
                 console.printLine(STOPPED);

@@ -46,7 +46,8 @@ final class PaymentWriter implements AutoCloseable {
     static PaymentWriter open(LogClient log, Payments payments, long perSecond) {
         TopicWriter<Integer, Payment> writer = TopicWriter.open(
                 log, LedgerTopology.PAYMENTS, new IntegerSerializer(), new PaymentSerializer(), WRITER_ID);
-        int partitions = log.topics().describe(LedgerTopology.PAYMENTS).orElseThrow().partitions();
+        int partitions =
+                log.topics().describe(LedgerTopology.PAYMENTS).orElseThrow().partitions();
         PaymentWriter opened = new PaymentWriter(writer, payments, perSecond, partitions);
         writer.committedPosition().map(LedgerPosition::parse).ifPresent(opened::resumeFrom);
         return opened;

@@ -102,8 +102,8 @@ final class MissingMarkers {
         if (aborted == null) {
             return;
         }
-        Map<TopicPartition, Boolean> hasLeader = leadersOf(
-                aborted.partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        Map<TopicPartition, Boolean> hasLeader =
+                leadersOf(aborted.partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         hasLeader.keySet().retainAll(aborted.partitions);
         write(transactionalId, aborted.producerId, aborted.epoch, withLeader(hasLeader, true));
         Set<TopicPartition> waiting = withLeader(hasLeader, false);
@@ -170,11 +170,14 @@ final class MissingMarkers {
         DescribeTopicsResult described =
                 admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS));
         Map<TopicPartition, Boolean> hasLeader = new HashMap<>();
-        described.topicNameValues().forEach((topic, description) -> ifAvailable(description, topic)
-                .ifPresent(found -> found.partitions()
-                        .forEach(partition -> hasLeader.put(
-                                new TopicPartition(topic, partition.partition()),
-                                partition.leader() != null && !partition.leader().isEmpty()))));
+        described
+                .topicNameValues()
+                .forEach((topic, description) -> ifAvailable(description, topic)
+                        .ifPresent(found -> found.partitions()
+                                .forEach(partition -> hasLeader.put(
+                                        new TopicPartition(topic, partition.partition()),
+                                        partition.leader() != null
+                                                && !partition.leader().isEmpty()))));
         return hasLeader;
     }
 

@@ -96,7 +96,8 @@ final class KafkaLogSettingsTest {
     @Test
     void requestTimeoutNotConfigured_isShortButOutlastsTheFetchWait() {
         KafkaLogSettings settings = settings(Map.of("restore.consumer.fetch.max.wait.ms", 20_000));
-        assertThat(List.of(settings.admin(), settings.producer(WRITER, ANY_SIZE), settings.member("", Optional.empty())))
+        assertThat(List.of(
+                        settings.admin(), settings.producer(WRITER, ANY_SIZE), settings.member("", Optional.empty())))
                 .allSatisfy(client -> assertThat(client).containsEntry("request.timeout.ms", 5_000));
         assertThat(reader(settings, Purpose.INPUT)).containsEntry("request.timeout.ms", 5_020);
         assertThat(reader(settings, Purpose.RESTORE)).containsEntry("request.timeout.ms", 25_000);

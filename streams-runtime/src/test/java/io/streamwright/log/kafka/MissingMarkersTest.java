@@ -117,7 +117,9 @@ final class MissingMarkersTest {
                         .isInstanceOf(TimeoutException.class)
                         .hasMessageContaining("[markers-leaderless-0], which have no leader");
             }
-            assertThat(describe(abandoned).state()).as("other partitions are released").isEqualTo(TransactionState.EMPTY);
+            assertThat(describe(abandoned).state())
+                    .as("other partitions are released")
+                    .isEqualTo(TransactionState.EMPTY);
 
             peer.start();
             TransactionalWriter reopened = await().atMost(LONG)
@@ -128,7 +130,8 @@ final class MissingMarkersTest {
             reopened.commit().join();
             assertThat(committedValues(reopened)).containsExactly("committed");
         } finally {
-            KafkaFailures.await(admin.deleteTopics(Set.of(options.transactionalId())).all());
+            KafkaFailures.await(
+                    admin.deleteTopics(Set.of(options.transactionalId())).all());
             KafkaFailures.await(admin.unregisterBroker(PEER).all());
         }
     }

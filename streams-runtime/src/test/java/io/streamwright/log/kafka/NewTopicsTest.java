@@ -64,7 +64,8 @@ final class NewTopicsTest {
         }
 
         @Override
-        public DescribeConfigsResult describeConfigs(Collection<ConfigResource> topics, DescribeConfigsOptions options) {
+        public DescribeConfigsResult describeConfigs(
+                Collection<ConfigResource> topics, DescribeConfigsOptions options) {
             return lags()
                     ? new DescribeConfigsResult(Map.of(topics.iterator().next(), unknown())) {}
                     : super.describeConfigs(topics, options);
