@@ -2,6 +2,7 @@ package io.streamwright.log.kafka;
 
 import static io.streamwright.log.kafka.KafkaFailures.await;
 
+import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
@@ -350,8 +351,13 @@ record KafkaTopics(
         }
         ListOffsetsResult result =
                 admin.listOffsets(Maps.toMap(partitions, partition -> which), new ListOffsetsOptions(isolation));
-        if (!succeedsPromptly(result.all()) && seen) {
-            requireExisting(partitions);
+        if (!succeedsPromptly(result.all())) {
+            if (newTopics.awaitRetry(result.all(), Collections2.transform(partitions, TopicPartition::topic))) {
+                return listOffsets(partitions, which, isolation);
+            }
+            if (seen) {
+                requireExisting(partitions);
+            }
         }
         return Maps.toMap(
                 partitions,

@@ -3,9 +3,11 @@ package io.streamwright.log.kafka;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
@@ -49,12 +51,31 @@ final class NewTopics {
             try {
                 return request.get();
             } catch (UnknownTopicOrPartitionException unknown) {
-                Long created = createdNanos.get(topic);
-                if (created == null || clock.nanoTime() - created > PROPAGATION_LIMIT.toNanos()) {
+                if (!isNew(topic)) {
                     throw unknown;
                 }
                 Pause.forMs(RETRY_MS);
             }
         }
+    }
+
+    /** Returns true, after a backoff, if a request has failed for an unknown topic and one of its topics is new. */
+    boolean awaitRetry(KafkaFuture<?> response, Collection<String> topics) {
+        if (!response.isCompletedExceptionally() || topics.stream().noneMatch(this::isNew)) {
+            return false;
+        }
+        boolean isUnknown = response.toCompletionStage()
+                .handle((none, failure) -> KafkaFailures.of(failure) instanceof UnknownTopicOrPartitionException)
+                .toCompletableFuture()
+                .join();
+        if (isUnknown) {
+            Pause.forMs(RETRY_MS);
+        }
+        return isUnknown;
+    }
+
+    private boolean isNew(String topic) {
+        Long created = createdNanos.get(topic);
+        return created != null && clock.nanoTime() - created <= PROPAGATION_LIMIT.toNanos();
     }
 }

@@ -16,8 +16,12 @@ import org.apache.kafka.clients.admin.DescribeConfigsResult;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.Test;
 @Tag("broker")
 final class NewTopicsTest {
     private static final TopicSpec TOPIC = new TopicSpec("new-topic", 2, Map.of("retention.ms", "-1"));
+    private static final TopicPartition PARTITION = new TopicPartition(TOPIC.name(), 0);
 
     @Test
     void brokerHasNotLearnedOfACreatedTopic_topicIsStillFound() {
@@ -42,6 +47,7 @@ final class NewTopicsTest {
             assertThat(log.topics().describe(TOPIC.name())).contains(TOPIC);
             assertThat(log.topics().partitionCounts(Set.of(TOPIC.name()))).containsEntry(TOPIC.name(), 2);
             assertThat(log.topics().mayReadAndWrite(TOPIC.name())).isTrue();
+            assertThat(log.topics().endOffsets(Set.of(PARTITION))).containsEntry(PARTITION, 0L);
 
             log.topics().delete(TOPIC.name());
             assertThat(log.topics().describe(TOPIC.name())).isEmpty();
@@ -69,6 +75,11 @@ final class NewTopicsTest {
             return lags()
                     ? new DescribeConfigsResult(Map.of(topics.iterator().next(), unknown())) {}
                     : super.describeConfigs(topics, options);
+        }
+
+        @Override
+        public ListOffsetsResult listOffsets(Map<TopicPartition, OffsetSpec> asked, ListOffsetsOptions options) {
+            return lags() ? new ListOffsetsResult(Map.of(PARTITION, unknown())) : super.listOffsets(asked, options);
         }
 
         private boolean lags() {
