@@ -20,6 +20,6 @@ public interface ClientInstanceIds {
     /** Returns the ids of the consumers by {@code client.id}. */
     Map<String, Uuid> consumerInstanceIds();
 
-    /** Returns the ids of the producers by {@code transactional.id}: each task has one. */
+    /** Returns the ids of the producers by {@code transactional.id}. */
     Map<String, Uuid> producerInstanceIds();
 }

@@ -30,7 +30,7 @@ public interface ThreadMetadata {
      */
     String restoreConsumerClientId();
 
-    /** Returns the transactional ids of the thread's producers. Each active task has its own producer. */
+    /** Returns the transactional ids under which the thread's tasks commit. Threads may share them. */
     Set<String> producerClientIds();
 
     /** Returns the client id of its admin client. */

@@ -113,9 +113,16 @@ final class TaskWriters {
                 : new TaskCommitSchedule(clockMs);
     }
 
-    /** Returns the transactional ids that commit a task. */
-    Set<String> transactionalIds(TaskId task) {
-        return committers.map(Committers::transactionalIds).orElseGet(() -> Set.of(ownId(task)));
+    /** Returns the transactional ids under which these tasks commit. */
+    Set<String> transactionalIds(List<TaskId> tasks) {
+        return committers
+                .map(Committers::transactionalIds)
+                .orElseGet(() -> tasks.stream().map(this::ownId).collect(Collectors.toSet()));
+    }
+
+    /** Returns the transactional id that a task has to itself; empty if it shares transactions. */
+    Optional<String> exclusiveId(TaskId task) {
+        return committers.isPresent() ? Optional.empty() : Optional.of(ownId(task));
     }
 
     private String ownId(TaskId task) {

@@ -1,6 +1,7 @@
 package io.streamwright.runtime;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.loop.LoopThread;
@@ -393,9 +394,10 @@ final class WorkerPool implements TaskHolder {
     /** Returns each worker's tasks, including those still moving to it. */
     synchronized List<WorkerTasks> assignment() {
         return workers.stream()
-                .map(worker -> new WorkerTasks(
-                        worker.name(),
-                        tasksOf(worker, Map.of()).stream().map(this::spec).toList()))
+                .map(worker -> {
+                    List<TaskId> tasks = tasksOf(worker, Map.of());
+                    return new WorkerTasks(worker.name(), Lists.transform(tasks, this::spec), engine.writers().transactionalIds(tasks));
+                })
                 .toList();
     }
 

@@ -93,6 +93,7 @@ public final class Task {
     private TaskPhase phase = TaskPhase.RUNNING;
     private boolean started;
     private boolean closeRequested;
+    private long closingSinceMs = NEVER;
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
 
@@ -385,7 +386,7 @@ public final class Task {
             recover(pending.error(), pending.where(), nowMs);
             return true;
         }
-        if (closeRequested && !transaction.isEndingBy(nowMs + MAX_BACKOFF_WHILE_CLOSING_MS)) {
+        if (closeRequested && !transaction.isEndingBy(latestRetryMs(nowMs))) {
             LOG.warn(
                     "task {} closes before a failure could be handled; its input is not committed",
                     id,
@@ -493,7 +494,7 @@ public final class Task {
     }
 
     private boolean continueClosing(long nowMs) {
-        if (transaction.isEndingBy(nowMs + MAX_BACKOFF_WHILE_CLOSING_MS)) {
+        if (transaction.isEndingBy(latestRetryMs(nowMs))) {
             return transaction.step(nowMs);
         }
         if (phase == TaskPhase.CLOSING && transaction.isIdle() && pipeline.needsLastCommit()) {
@@ -505,6 +506,15 @@ public final class Task {
             drop();
         }
         return true;
+    }
+
+    /**
+     * Returns until when a closing task may repeat a commit or abort. It gives up after one transaction timeout, so that
+     * a partition without a leader holds up neither the shutdown nor the task's next owner.
+     */
+    private long latestRetryMs(long nowMs) {
+        closingSinceMs = Math.min(closingSinceMs, nowMs);
+        return Math.min(nowMs + MAX_BACKOFF_WHILE_CLOSING_MS, closingSinceMs + settings.transactionTimeoutMs());
     }
 
     /** Closes at once, and reports an exception of a closing processor through {@link #takeFailure}. */

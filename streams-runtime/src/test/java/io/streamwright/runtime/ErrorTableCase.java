@@ -46,10 +46,16 @@ record ErrorTableCase(String exception, TransactionApi api, ErrorCategory catego
      * @param words what the task counts
      */
     Fault arm(FaultyLog log, String transactionalId, CountedWords words) {
-        FaultBuilder fault = log.at(call);
+        FaultBuilder fault = armForAnyWriter(log, words);
         if (call.hasWriter()) {
             fault.ofWriter(transactionalId);
         }
+        return fault.fail(this::newError);
+    }
+
+    /** Selects the next call of this kind, whatever its transactional id. */
+    FaultBuilder armForAnyWriter(FaultyLog log, CountedWords words) {
+        FaultBuilder fault = log.at(call);
         switch (call) {
             case COMMITTED_OFFSETS -> fault.ofTopic(words.input());
             case RESTORE -> fault.ofTopic(words.changelog());
@@ -59,11 +65,11 @@ record ErrorTableCase(String exception, TransactionApi api, ErrorCategory catego
         if (tookEffect) {
             fault.afterItTookEffect();
         }
-        return fault.fail(this::newError);
+        return fault;
     }
 
     /** Returns whether the log refuses one record with it, after which the transaction is as it was before. */
-    private boolean isOfOneRecord() {
+    boolean isOfOneRecord() {
         RuntimeException error = newError();
         return error instanceof RecordTooLargeException || error instanceof UnknownTopicOrPartitionException;
     }

@@ -16,6 +16,7 @@ import io.streamwright.kstream.Produced;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.embedded.simulation.cluster.Response;
 import io.streamwright.log.kafka.KafkaBroker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.LongDeserializer;
@@ -65,15 +67,17 @@ final class KafkaErrorsTest {
 
     /** KIP-98: opening a transactional id fences its previous producer. */
     @Test
-    void taskWhoseIdIsOpenedBySomebodyElse_reopensIt() throws Exception {
+    void transactionalIdsOpenedByAnotherClient_areReopened() throws Exception {
         run(KafkaBroker.shared(), (app, admin) -> {
-            harness.log()
-                    .openWriter(new WriterOptions(id + "-0_0", Duration.ofSeconds(10), AppHarness.LONG))
-                    .close();
+            for (String used : app.metadataForLocalThreads().iterator().next().producerClientIds()) {
+                harness.log()
+                        .openWriter(new WriterOptions(used, Duration.ofSeconds(10), AppHarness.LONG))
+                        .close();
+            }
             processOne(app);
             assertThat(told(ErrorCategory.APPLICATION_RECOVERABLE))
-                    .hasOnlyElementsOfType(ProducerFencedException.class)
-                    .hasSize(1);
+                    .isNotEmpty()
+                    .hasOnlyElementsOfTypes(ProducerFencedException.class, InvalidProducerEpochException.class);
         });
     }
 

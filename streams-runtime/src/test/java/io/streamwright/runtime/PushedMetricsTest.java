@@ -42,7 +42,7 @@ final class PushedMetricsTest {
 
                 ClientInstanceIds ids = app.clientInstanceIds(LIMIT);
 
-                assertThat(ids.producerInstanceIds()).containsOnlyKeys("pushing-0_0", "pushing-0_1");
+                assertThat(ids.producerInstanceIds().keySet()).isNotEmpty().isSubsetOf(app.metadataForLocalThreads().iterator().next().producerClientIds());
                 assertThat(ids.consumerInstanceIds()).isNotEmpty();
                 assertThat(ids.adminInstanceId())
                         .isNotIn(ids.consumerInstanceIds().values())

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Slow work on a real broker with default settings. It takes minutes, so {@link SlowTransactionsTest} stands in for it
@@ -39,6 +42,7 @@ final class SlowTransactionsOnKafkaTest {
     private final StreamsBuilder builder = new StreamsBuilder();
     private final KStream<String, String> input = builder.stream(id + "-in");
     private AppHarness harness;
+    private String scope = "instance";
 
     @BeforeEach
     void open(@TempDir Path directory) {
@@ -53,12 +57,16 @@ final class SlowTransactionsOnKafkaTest {
         harness.close();
     }
 
-    @Test
-    void quotaThatMakesACommitOutlastTheTimeout_shrinksTransactions() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"instance", "task"})
+    void quotaThatMakesACommitOutlastTheTimeout_shrinksTransactions(String transactionScope) throws Exception {
+        scope = transactionScope;
+        var quota = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 50_000.0));
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", harness.address()))) {
-            var producer = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, id + "-" + id + "-0_0-producer"));
-            var quota = new ClientQuotaAlteration.Op("producer_byte_rate", 50_000.0);
-            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(producer, List.of(quota))))
+            admin.alterClientQuotas(Stream.of("0_0", "i-committer-0", "i-committer-1", "i-committer-2", "i-committer-3")
+                            .map(writer -> Map.of(ClientQuotaEntity.CLIENT_ID, id + "-" + id + "-" + writer + "-producer"))
+                            .map(producer -> new ClientQuotaAlteration(new ClientQuotaEntity(producer), quota))
+                            .toList())
                     .all()
                     .get();
         }
@@ -95,7 +103,7 @@ final class SlowTransactionsOnKafkaTest {
         AppProgress progress;
         try (StreamsApp app = harness.app(
                 builder.build(),
-                harness.settings("application.id", id, "client.id", id, "commit.interval.ms", "100"))) {
+                harness.settings("application.id", id, "client.id", id, "group.instance.id", "i", "transaction.scope", scope, "commit.interval.ms", "100"))) {
             app.start();
             assertThat(app.awaitCaughtUp(Duration.ofMinutes(4))).isTrue();
             progress = app.progress();

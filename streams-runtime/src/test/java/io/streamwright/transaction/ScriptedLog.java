@@ -27,7 +27,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
 /** A log that records every transaction call and responds as the test has scripted. */
-final class ScriptedLog implements LogClient, LogTopics, GroupMembership {
+public final class ScriptedLog implements LogClient, LogTopics, GroupMembership {
     final List<String> calls = new ArrayList<>();
     final Deque<KafkaException> openFailures = new ArrayDeque<>();
     final Deque<KafkaException> beginFailures = new ArrayDeque<>();

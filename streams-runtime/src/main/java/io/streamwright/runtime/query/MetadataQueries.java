@@ -282,12 +282,12 @@ public final class MetadataQueries {
         return standbys.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new LocalWorker(
-                        applicationId,
                         clientId,
                         name,
                         "RUNNING",
                         log.consumerClientId(name, Purpose.INPUT),
                         log.consumerClientId(name, Purpose.RESTORE),
+                        Set.of(),
                         Set.of(),
                         standbys));
     }
@@ -308,12 +308,12 @@ public final class MetadataQueries {
         }
         String running = ready ? "RUNNING" : "STARTING";
         return new LocalWorker(
-                applicationId,
                 clientId,
                 worker.name(),
                 status.hasEnded() ? "PENDING_SHUTDOWN" : running,
                 log.consumerClientId(worker.name(), Purpose.INPUT),
                 log.consumerClientId(worker.name(), Purpose.RESTORE),
+                worker.transactionalIds(),
                 active,
                 Set.of());
     }

@@ -223,8 +223,8 @@ final class Diagnosis {
         if (at.operator().isEmpty()) {
             return found(
                     Kind.TRANSACTION,
-                    "Has waited " + elapsed + " for the log, a store or an error handler in transaction "
-                            + transactionalId(turn.task()) + ".");
+                    "Has waited " + elapsed + " for the log, a store or an error handler in "
+                            + transactionOf(turn.task()) + ".");
         }
         return found(
                 Kind.PROCESSOR,
@@ -259,13 +259,13 @@ final class Diagnosis {
             case CLOSING ->
                 found(
                         sources.supervisor().isActive() ? Kind.REBALANCE : Kind.STOPPED,
-                        "Finishes transaction " + transactionalId(id) + " in order to close.");
+                        "Finishes " + transactionOf(id) + " in order to close.");
             case ENDING ->
                 isNoticeable(activity.callSentMs())
                         ? found(
                                 Kind.TRANSACTION,
                                 "Has waited " + duration(seen.nowMs() - activity.callSentMs())
-                                        + " for the log to end transaction " + transactionalId(id) + ".")
+                                        + " for the log to end " + transactionOf(id) + ".")
                         : Optional.empty();
             case READY, FAILED, CLOSED -> Optional.empty();
         };
@@ -274,7 +274,9 @@ final class Diagnosis {
     private Wait opening(TaskId id) {
         return new Wait(
                 Kind.TRANSACTION,
-                "Opens transactional id " + transactionalId(id) + ", which ends its previous owner's transaction.");
+                transactionalId(id)
+                        .map(own -> "Opens transactional id " + own + ", which ends its previous owner's transaction.")
+                        .orElse("Waits for a committer to open, or for its previous owner's transaction to end."));
     }
 
     private Optional<Wait> paused(TaskActivity activity) {
@@ -413,8 +415,12 @@ final class Diagnosis {
         return sinceMs <= seen.nowMs() - NOTICEABLE_MS;
     }
 
-    private String transactionalId(TaskId id) {
-        return sources.settings().applicationId() + "-" + id;
+    private String transactionOf(TaskId id) {
+        return transactionalId(id).map(own -> "transaction " + own).orElse("its transaction");
+    }
+
+    private Optional<String> transactionalId(TaskId id) {
+        return Optional.ofNullable(seen.open().get(id)).flatMap(OpenTask::transactionalId);
     }
 
     private Optional<ErrorEvent> lastError(Predicate<ErrorEvent> wanted) {

@@ -172,6 +172,10 @@ public final class StatusBoard {
      */
     public record Snapshot(long version, Map<TaskId, TaskStatus> statuses, TaskCounters former) {}
 
-    /** An active task and the name of the thread that has opened it. */
-    public record OpenTask(TaskSpec spec, String thread, TaskWatch watch) {}
+    /**
+     * An active task and the name of the thread that has opened it.
+     *
+     * @param transactionalId empty if the task shares transactions with others
+     */
+    public record OpenTask(TaskSpec spec, String thread, TaskWatch watch, Optional<String> transactionalId) {}
 }

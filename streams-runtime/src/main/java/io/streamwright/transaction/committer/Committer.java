@@ -25,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -361,10 +362,14 @@ final class Committer implements SteppedLoop {
     private void abortFailed(RuntimeException error) {
         LOG.warn("{} reopens its transactional id, because it cannot abort: {}", this, error.toString());
         closeWriter();
-        if (attempt().isCommitRequested()) {
-            failAll(error);
-        } else {
+        if (!attempt().isCommitRequested()) {
             aborted();
+        } else if (isAbortable(error)) {
+            var fenced = new ProducerFencedException(this + " cannot abort after a failed commit: " + error);
+            fenced.initCause(error);
+            failAll(fenced);
+        } else {
+            failAll(error);
         }
     }
 

@@ -1,0 +1,158 @@
+package io.streamwright.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.base.Throwables;
+import io.streamwright.Topology;
+import io.streamwright.errors.ErrorCategory;
+import io.streamwright.errors.TransactionErrorContext;
+import io.streamwright.processor.TaskId;
+import io.streamwright.processor.api.Processor;
+import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.testing.Fault;
+import io.streamwright.testing.FaultyLog;
+import io.streamwright.testing.LogCall;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.errors.TransactionAbortableException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The walk of {@link ErrorTableWalkTest} with group commit. Each exception of the KIP-1050 table strikes a transaction of
+ * one of two tasks. Checks the category that its handler gets, the output and the store, and that the other task
+ * notices nothing.
+ */
+@Tag("slow")
+class GroupErrorTableWalkTest {
+    private static final TaskId STRUCK = new TaskId(0, 0);
+    private static final String[] FAST = {"commit.interval.ms", "5", "retry.backoff.ms", "1"};
+
+    @TempDir(factory = InMemoryTempDir.class)
+    Path directory;
+
+    private final FaultyLog log = new FaultyLog();
+    private final RecordingErrorHandler handler = new RecordingErrorHandler();
+    private final AtomicInteger processedBeside = new AtomicInteger();
+
+    private AppHarness harness;
+    private CountedWords words;
+    private CountedWords beside;
+
+    @BeforeEach
+    void openLog() {
+        harness = new AppHarness(directory);
+        words = new CountedWords(harness, "in", 1);
+        beside = new CountedWords(harness, "other", 1);
+        words.write();
+        beside.write();
+    }
+
+    @AfterEach
+    void closeLog() {
+        harness.close();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource({
+        "io.streamwright.runtime.ErrorTableCases#whileWriting",
+        "io.streamwright.runtime.ErrorTableCases#whileAborting"
+    })
+    void whileCommitting(ErrorTableCase one) throws Exception {
+        try (StreamsApp app = application()) {
+            app.start();
+            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+
+            if (one.call() == LogCall.ABORT) {
+                log.at(LogCall.COMMIT).fail(() -> new TransactionAbortableException("so that it aborts"));
+            }
+            Fault fault = one.armForAnyWriter(log, words).fail(one::newError);
+            words.write();
+
+            assertRecoveryFrom(one, fault, app);
+            assertThat(handler.told()).extracting(TransactionErrorContext::taskId).containsOnly(STRUCK);
+        }
+        assertThat((long) processedBeside.get()).isEqualTo(beside.count());
+        finish();
+    }
+
+    /** No transaction is open yet, so the error concerns every task that waits for the call. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.streamwright.runtime.ErrorTableCases#whileOpening")
+    void whileOpening(ErrorTableCase one) throws Exception {
+        if (one.call() == LogCall.RESTORE) {
+            harness.runToEnd(topology(), FAST);
+            new StateDirectory(directory.resolve("app")).delete();
+        }
+        Fault fault = one.armForAnyWriter(log, words).always().fail(one::newError);
+        try (StreamsApp app = application()) {
+            app.setTransactionErrorHandler(context -> {
+                fault.disarm();
+                return handler.handle(context);
+            });
+            app.start();
+
+            assertRecoveryFrom(one, fault, app);
+        }
+        finish();
+    }
+
+    private void assertRecoveryFrom(ErrorTableCase one, Fault fault, StreamsApp app) throws Exception {
+        fault.awaitFired(AppHarness.LONG);
+        await().pollInterval(Duration.ofMillis(1)).until(() -> !handler.told().isEmpty());
+        TransactionErrorContext told = handler.told().get(0);
+        if (isRecordRejection(one)) {
+            assertThat(told.category()).isEqualTo(ErrorCategory.ABORTABLE);
+            assertThat(told.cause().getCause()).isInstanceOf(Class.forName(one.exception()));
+        } else if (one.call() == LogCall.ABORT) {
+            assertThat(told.category()).isEqualTo(one.category());
+            assertThat(Throwables.getRootCause(told.cause())).isInstanceOf(Class.forName(one.exception()));
+        } else {
+            assertThat(told.category()).isEqualTo(one.category());
+            assertThat(told.api()).isEqualTo(one.api());
+            assertThat(told.cause()).isInstanceOf(Class.forName(one.exception()));
+        }
+        if (one.category() == ErrorCategory.INVALID_CONFIGURATION) {
+            await().pollInterval(Duration.ofMillis(1)).until(app::state, StreamsApp.State.ERROR::equals);
+            assertThat(app.failure().orElseThrow()).hasMessageContaining(one.category().name());
+        } else {
+            beside.write();
+            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            assertThat(app.state()).isEqualTo(StreamsApp.State.RUNNING);
+            words.assertOutputComplete();
+        }
+    }
+
+    /** The task repeats its transaction, so that its own check of the record calls the production handler. */
+    private static boolean isRecordRejection(ErrorTableCase one) {
+        return one.call() == LogCall.APPEND && one.isOfOneRecord();
+    }
+
+    private void finish() throws InterruptedException {
+        words.writeDump();
+        beside.writeDump();
+        harness.runToEnd(topology(), FAST);
+        words.assertExactlyOnce();
+        beside.assertExactlyOnce();
+    }
+
+    private StreamsApp application() {
+        StreamsApp app = new StreamsApp(topology(), harness.settings(FAST), new GroupCommitLog(log));
+        app.setTransactionErrorHandler(handler);
+        return app;
+    }
+
+    private Topology topology() {
+        return beside.addTo(words.addTo(new Topology()))
+                .addProcessor(
+                        "watch",
+                        () -> (Processor<String, String, Void, Void>) record -> processedBeside.incrementAndGet(),
+                        beside.source());
+    }
+}
