@@ -32,6 +32,9 @@ public interface GroupCommitSupport {
      */
     void fence(Set<String> transactionalIds, Duration transactionTimeout);
 
+    /** Returns the {@link GroupMembership#instanceId} of each static member of a group. */
+    Set<String> instanceIds(String groupId);
+
     /** Checks the records for one partition without writing them. */
     interface RecordCheck {
         /** Throws what {@link TransactionalWriter#append} throws for a record that it rejects. */

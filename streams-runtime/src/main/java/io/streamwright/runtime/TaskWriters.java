@@ -83,11 +83,7 @@ final class TaskWriters {
         String instance = membership
                 .instanceId()
                 .orElseGet(() -> settings.identity().process().toString());
-        var committerSettings = new CommitterSettings(
-                options(
-                        settings.applicationId() + "-" + instance + "-committer-",
-                        new WriterLoad(Committers.COUNT, topics, Set.of(), hasDynamicTopics)),
-                this::ownId,
+        var committerSettings = new CommitterSettings(settings.applicationId(), instance, transactionTimeout(), OPEN_TIMEOUT, new WriterLoad(Committers.COUNT, topics, Set.of(), hasDynamicTopics),
                 Math.min(MAX_BUFFER_BYTES, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BUFFER_BYTE),
                 settings.stateDirectory(),
                 settings.workers().errors());
@@ -98,7 +94,7 @@ final class TaskWriters {
     TaskWriter writerFor(TaskSpec task) {
         return committers.isPresent()
                 ? committers.get().writerFor(task.id())
-                : new OwnProducer(log, options(ownId(task.id()), loadOf(task)), membership);
+                : new OwnProducer(log, ownOptions(task), membership);
     }
 
     /**
@@ -126,16 +122,15 @@ final class TaskWriters {
     }
 
     private String ownId(TaskId task) {
-        return settings.applicationId() + "-" + task;
+        return OwnProducer.transactionalId(settings.applicationId(), task);
     }
 
-    private WriterOptions options(String transactionalId, WriterLoad load) {
-        return new WriterOptions(
-                transactionalId,
-                Duration.ofMillis(settings.task().transactionTimeoutMs()),
-                OPEN_TIMEOUT,
-                load,
-                WriterOptions.Completion.DECIDED);
+    private WriterOptions ownOptions(TaskSpec task) {
+        return new WriterOptions(ownId(task.id()), transactionTimeout(), OPEN_TIMEOUT, loadOf(task), WriterOptions.Completion.DECIDED);
+    }
+
+    private Duration transactionTimeout() {
+        return Duration.ofMillis(settings.task().transactionTimeoutMs());
     }
 
     private WriterLoad loadOf(TaskSpec spec) {

@@ -52,7 +52,7 @@ final class TransactionSize implements TransactionalState {
     void begun() {
         begunAtMs = clockMs.getAsLong();
         commitStartedMs = NOT_YET;
-        writingSinceMs = writerBuffers || buffersOutput() ? NOT_YET : begunAtMs;
+        writingSinceMs = buffersOutput() ? NOT_YET : begunAtMs;
     }
 
     /** Counts a record of the open transaction. */
@@ -72,9 +72,12 @@ final class TransactionSize implements TransactionalState {
         return recordsToBuffer > 0;
     }
 
-    /** Returns whether the log may have aborted the transaction because of its age. */
+    /**
+     * Returns whether the log may have aborted the transaction because of its age. A buffered commit may have waited for
+     * other tasks, so only its committer can tell.
+     */
     boolean isOverdue() {
-        return writingSinceMs != NOT_YET && clockMs.getAsLong() - writingSinceMs >= timeoutMs;
+        return !writerBuffers && writingSinceMs != NOT_YET && clockMs.getAsLong() - writingSinceMs >= timeoutMs;
     }
 
     /**
@@ -95,7 +98,7 @@ final class TransactionSize implements TransactionalState {
     public void committed() {
         if (sealedRecords >= maxRecords) {
             long commitMs = clockMs.getAsLong() - commitStartedMs;
-            if (commitMs < timeoutMs / 4) {
+            if (writerBuffers || commitMs < timeoutMs / 4) { // a shared commit's duration is not this task's doing
                 maxRecords += maxRecords / 4 + 1;
             } else if (commitMs > timeoutMs / 2) {
                 maxRecords -= maxRecords / 4;

@@ -5,6 +5,7 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.processor.TaskId;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +43,11 @@ public final class OwnProducer implements TaskWriter {
         this.log = log;
         this.options = options;
         this.membership = membership;
+    }
+
+    /** Returns the transactional id of a task that has a producer of its own. */
+    public static String transactionalId(String applicationId, TaskId task) {
+        return applicationId + "-" + task;
     }
 
     @Override

@@ -424,7 +424,7 @@ public final class TaskTransaction {
                 call,
                 nowMs);
         if (state == COMMIT_BACKOFF || state == ABORT_BACKOFF) {
-            if (state == COMMIT_BACKOFF) {
+            if (state == COMMIT_BACKOFF && !resources.writer().buffersOutput()) {
                 participant.shrink();
             }
             // The call may still be in flight, so the same producer cannot repeat it.

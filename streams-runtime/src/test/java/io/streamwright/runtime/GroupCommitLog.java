@@ -56,6 +56,11 @@ record GroupCommitLog(LogProvider logs) implements LogProvider {
         }
 
         @Override
+        public Set<String> instanceIds(String groupId) {
+            return Set.of();
+        }
+
+        @Override
         public void fence(Set<String> transactionalIds, Duration transactionTimeout) {
             // no task has had a producer of its own
         }

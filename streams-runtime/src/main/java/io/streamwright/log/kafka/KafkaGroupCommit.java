@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
@@ -48,6 +49,13 @@ record KafkaGroupCommit(
             KafkaFailures.await(admin.fenceProducers(some, new FenceProducersOptions().timeoutMs(timeoutMs))
                     .all());
         }
+    }
+
+    @Override
+    public Set<String> instanceIds(String groupId) {
+        return KafkaFailures.await(admin.describeConsumerGroups(Set.of(groupId)).describedGroups(), groupId).members().stream()
+                .flatMap(member -> member.groupInstanceId().stream())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private boolean isKnown(DescribeTransactionsResult described, String transactionalId) {

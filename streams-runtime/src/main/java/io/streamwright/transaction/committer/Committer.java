@@ -57,15 +57,13 @@ final class Committer implements SteppedLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
     private static final ErrorClassifier STANDARD = ErrorClassifier.standard();
 
-    /** Partitions have stalled if no record is acknowledged for this long, and for twice as long as the last flush took. */
-    private static final long MIN_STALL_MS = 500;
-
     private final int number;
     private final WriterOptions options;
     private final CommitterResources shared;
     private final CommitQueue queue;
     private final TaskOpenings openings;
     private final DeletedInputs deletedInputs;
+    private final StallLimit stallLimit;
     private final Runnable wake;
 
     private State state = State.CLOSED;
@@ -79,7 +77,6 @@ final class Committer implements SteppedLoop {
     private long dueMs = AT_ONCE;
 
     private int failuresInARow;
-    private long stallMs = MIN_STALL_MS;
 
     Committer(
             int number,
@@ -87,6 +84,7 @@ final class Committer implements SteppedLoop {
             CommitQueue queue,
             TaskOpenings openings,
             DeletedInputs deletedInputs,
+            StallLimit stallLimit,
             Runnable wake) {
         this.number = number;
         this.options = shared.settings().writer(number);
@@ -94,6 +92,7 @@ final class Committer implements SteppedLoop {
         this.queue = queue;
         this.openings = openings;
         this.deletedInputs = deletedInputs;
+        this.stallLimit = stallLimit;
         this.wake = wake;
     }
 
@@ -184,9 +183,10 @@ final class Committer implements SteppedLoop {
 
     private void flush(State next) {
         Attempt current = attempt();
-        current.flushedMs = shared.nowMs();
+        long nowMs = shared.nowMs();
+        current.flushedMs = Math.min(current.flushedMs, nowMs);
         current.unacknowledged = writer().unacknowledged();
-        await(next, writer().flush(), Math.min(current.flushedMs + stallMs, expiryMs()));
+        await(next, writer().flush(), Math.min(nowMs + stallLimit.ms(), expiryMs()));
     }
 
     private void await(State next, CompletableFuture<?> started, long untilMs) {
@@ -211,7 +211,7 @@ final class Committer implements SteppedLoop {
         if (state == State.PROBING) {
             write();
         } else {
-            stallMs = Math.max(MIN_STALL_MS, 2 * (nowMs - attempt().flushedMs));
+            stallLimit.acknowledgedAfter(nowMs - attempt().flushedMs);
             queue.acknowledged(attempt().group);
             commit(nowMs);
         }
@@ -240,12 +240,12 @@ final class Committer implements SteppedLoop {
             return;
         }
         current.unacknowledged = unacknowledged;
-        dueMs = Math.min(nowMs + stallMs, expiryMs());
+        dueMs = Math.min(nowMs + stallLimit.ms(), expiryMs());
     }
 
     /**
      * Gives up a transaction that has reached its timeout. If its partitions are unavailable, the same commits may
-     * succeed later. If they do acknowledge records, but too slowly, the tasks must make their transactions smaller.
+     * succeed later. If they do acknowledge records, but too slowly, the transaction must be smaller.
      */
     private void expire(Map<TopicPartition, Long> unacknowledged) {
         Attempt current = attempt();
@@ -255,10 +255,12 @@ final class Committer implements SteppedLoop {
                         + options.transactionTimeout().toMillis());
         long waiting =
                 unacknowledged.values().stream().mapToLong(Long::longValue).sum();
-        boolean isSlow = current.probedRecords > 0 && (state == State.WRITING || waiting < current.probedRecords);
+        boolean isSlow = waiting > 0
+                && current.probedRecords > 0
+                && (state == State.WRITING || waiting < current.probedRecords);
         closeWriter();
         if (isSlow) {
-            failAll(LogErrors.abortable(timeout.getMessage(), timeout));
+            isolate(tooSlow(timeout));
         } else {
             current.group.commits().forEach(pending -> pending.delayed(timeout));
             sendAgain();
@@ -305,13 +307,16 @@ final class Committer implements SteppedLoop {
             current.group.commits().forEach(pending -> pending.delayed(error));
             state = State.COMMIT_BACKOFF;
             dueMs = nowMs + shared.errors().backoffMs(++current.commitFailures);
+        } else if (!current.isCommitRequested() && shared.nowMs() >= expiryMs()) {
+            closeWriter(); // an append has blocked, and the broker may have aborted the transaction
+            isolate(tooSlow(new TimeoutException("the records were not written in time: " + error, error)));
         } else if (concernsAllTasks(error) || (current.isCommitRequested() && !isAbortable(error))) {
             closeWriter();
             failAll(thrown);
         } else if (error instanceof RebalanceInProgressException) {
             abort(this::sendAgain, nowMs);
         } else {
-            abort(current.group.commits().size() == 1 ? () -> failAll(thrown) : () -> split(error), nowMs);
+            abort(() -> isolate(thrown), nowMs);
         }
     }
 
@@ -373,8 +378,18 @@ final class Committer implements SteppedLoop {
         }
     }
 
-    private void split(RuntimeException error) {
+    /** A task takes an abortable error with a retriable cause as the sign to make its transaction smaller. */
+    private static RuntimeException tooSlow(TimeoutException timeout) {
+        return LogErrors.abortable("the transaction has timed out: " + timeout.getMessage(), timeout);
+    }
+
+    /** Reports an error to a task whose commit has failed alone, and halves a larger group. */
+    private void isolate(RuntimeException error) {
         CommitGroup group = attempt().group;
+        if (group.commits().size() == 1) {
+            failAll(error);
+            return;
+        }
         LOG.warn("{} sends the commits of {} again in two halves: {}", this, group, error.toString());
         queue.split(number, group);
         attempt = null;
@@ -476,7 +491,7 @@ final class Committer implements SteppedLoop {
         private final CommitGroup group;
         private final long begunMs;
         private long probedRecords;
-        private long flushedMs;
+        private long flushedMs = NEVER;
         private Map<TopicPartition, Long> unacknowledged = Map.of();
         private long commitDeadlineMs = NEVER;
         private int commitFailures;

@@ -1,31 +1,45 @@
 package io.streamwright.transaction.committer;
 
+import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
-import java.util.function.Function;
+import java.time.Duration;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The settings of an instance's committers.
  *
- * @param writer the options of their producers; each appends its number to the transactional id
- * @param ownId the transactional id that a task has when it does not share transactions
+ * @param instance the part of their transactional ids that tells this instance from the others
+ * @param openTimeout how long one attempt to open a transactional id or a task may take
+ * @param load the topics that the tasks write
  * @param bufferBytes the heap for the uncommitted records of all tasks
  * @param overflowDirectory where the records of a transaction go that exceeds its part of {@code bufferBytes}
  */
 public record CommitterSettings(
-        WriterOptions writer,
-        Function<TaskId, String> ownId,
+        String applicationId,
+        String instance,
+        Duration transactionTimeout,
+        Duration openTimeout,
+        WriterLoad load,
         long bufferBytes,
         Path overflowDirectory,
         ErrorRules errors) {
     WriterOptions writer(int committer) {
         return new WriterOptions(
-                writer.transactionalId() + committer,
-                writer.transactionTimeout(),
-                writer.openTimeout(),
-                writer.load(),
-                writer.completion());
+                idPrefix(instance) + committer, transactionTimeout, openTimeout, load, WriterOptions.Completion.DECIDED);
+    }
+
+    /** Returns the transactional ids of the committers of this or another instance. */
+    Set<String> transactionalIds(String ofInstance) {
+        return IntStream.range(0, CommitQueue.Lane.values().length)
+                .mapToObj(committer -> idPrefix(ofInstance) + committer)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    String idPrefix(String ofInstance) {
+        return applicationId + "-" + ofInstance + "-committer-";
     }
 }

@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The committers of an instance and their threads. Their number is fixed, so threads, connections
@@ -48,13 +46,15 @@ public final class Committers implements AutoCloseable {
                 resources::nowMs, committer -> committerSignals.get(committer).raise());
         this.openings = new TaskOpenings(resources, openingsSignal::raise);
         loops.add(new Loop("openings", openings, openingsSignal));
+        loops.add(new Loop("fencing", new DepartedInstances(resources), new Signal()));
+        var stallLimit = new StallLimit(settings.transactionTimeout());
         var deletedInputs = new DeletedInputs(resources.topics());
         for (int number = 0; number < COUNT; number++) {
             Signal signal = new Signal();
             committerSignals.add(signal);
             loops.add(new Loop(
                     "committer-" + number,
-                    new Committer(number, resources, queue, openings, deletedInputs, signal::raise),
+                    new Committer(number, resources, queue, openings, deletedInputs, stallLimit, signal::raise),
                     signal));
         }
     }
@@ -94,7 +94,7 @@ public final class Committers implements AutoCloseable {
         return new GroupedWriter(
                 task,
                 resources.membership().memberSince(),
-                resources.settings().writer().transactionalId() + "*",
+                resources.settings().idPrefix(resources.settings().instance()) + "*",
                 queue,
                 openings,
                 () -> new RecordBuffer(budget, resources.support()::recordCheck));
@@ -106,9 +106,7 @@ public final class Committers implements AutoCloseable {
 
     /** Returns the transactional ids. */
     public Set<String> transactionalIds() {
-        return IntStream.range(0, COUNT)
-                .mapToObj(number -> resources.settings().writer(number).transactionalId())
-                .collect(Collectors.toUnmodifiableSet());
+        return resources.settings().transactionalIds(resources.settings().instance());
     }
 
     /** Returns the heap that the tasks' uncommitted records use. */

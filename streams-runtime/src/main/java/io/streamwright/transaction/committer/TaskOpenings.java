@@ -3,6 +3,7 @@ package io.streamwright.transaction.committer;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.processor.TaskId;
+import io.streamwright.transaction.OwnProducer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -123,9 +124,9 @@ final class TaskOpenings implements SteppedLoop {
             shared.support()
                     .fence(
                             batch.stream()
-                                    .map(request -> shared.settings().ownId().apply(request.task))
+                                    .map(request -> OwnProducer.transactionalId(shared.settings().applicationId(), request.task))
                                     .collect(Collectors.toSet()),
-                            shared.settings().writer().transactionTimeout());
+                            shared.settings().transactionTimeout());
             batch.forEach(request -> request.fences = false);
         }
     }
@@ -149,7 +150,7 @@ final class TaskOpenings implements SteppedLoop {
     private void failed(Request request, RuntimeException error, long nowMs) {
         long waitedMs = nowMs - request.sinceMs;
         if (error instanceof UnstableOffsetCommitException
-                && waitedMs < shared.settings().writer().openTimeout().toMillis()) {
+                && waitedMs < shared.settings().openTimeout().toMillis()) {
             request.dueMs = nowMs + Math.max(FIRST_BACKOFF_MS, waitedMs / 2);
         } else {
             request.reply.completeExceptionally(error);

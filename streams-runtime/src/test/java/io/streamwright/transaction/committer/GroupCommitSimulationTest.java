@@ -127,7 +127,7 @@ class GroupCommitSimulationTest {
                 if (brokers.nowMs() >= instance.pausedUntilMs) {
                     instance.step(mayThrow);
                     if (!brokers.members.contains(instance.joinedAs) && random.nextInt(10) == 0) {
-                        instance.joinedAs = "member-" + ++joins;
+                        instance.joinedAs = "instance" + instances.indexOf(instance) + "/" + ++joins;
                         brokers.members.add(instance.joinedAs);
                     }
                 }

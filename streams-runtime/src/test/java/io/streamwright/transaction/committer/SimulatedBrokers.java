@@ -54,6 +54,9 @@ final class SimulatedBrokers implements Clock {
     /** The probability of a lost response, and of a transaction that cannot commit. */
     double faultRate;
 
+    /** If positive, a partition acknowledges only one record in this time. */
+    long msPerRecord;
+
     int largestGroup;
 
     private final PriorityQueue<Event> events =
@@ -125,11 +128,15 @@ final class SimulatedBrokers implements Clock {
             throw new TimeoutException("the coordinator did not respond");
         }
         Producer next = new Producer(id, sentOffsets);
-        Producer previous = producers.put(id, next);
-        if (previous != null) {
-            previous.fence();
-        }
+        fence(id);
+        producers.put(id, next);
         return next;
+    }
+
+    void fence(String id) {
+        if (producers.containsKey(id)) {
+            producers.get(id).fence();
+        }
     }
 
     private record Event(long atMs, long number, Runnable action) {}
@@ -212,13 +219,19 @@ final class SimulatedBrokers implements Clock {
             }
             for (TopicPartition partition : Set.copyOf(Sets.difference(transaction.unsent.keySet(), offline))) {
                 List<Entry> log = partitions.computeIfAbsent(partition, any -> new ArrayList<>());
-                transaction.unsent.remove(partition).forEach(value -> log.add(new Entry(transaction, value)));
+                List<String> unsent = transaction.unsent.get(partition);
+                do {
+                    log.add(new Entry(transaction, unsent.remove(0)));
+                } while (msPerRecord == 0 && !unsent.isEmpty());
+                if (unsent.isEmpty()) {
+                    transaction.unsent.remove(partition);
+                }
                 transaction.nextOffsets.put(partition, (long) log.size());
             }
             if (transaction.unsent.isEmpty()) {
                 reply.complete(true);
             } else if (!closed) {
-                after(20, () -> produce(transaction, reply));
+                after(Math.max(20, msPerRecord), () -> produce(transaction, reply));
             }
         }
 

@@ -10,6 +10,7 @@ import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Jitter;
 import io.streamwright.processor.TaskId;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** One run of an instance: real committers and task transactions, whose threads take steps in a random order. */
@@ -45,7 +47,7 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
     private final SimulatedBrokers brokers;
     private final Defect defect;
     private final Path directory;
-    private final Committers committers;
+    final Committers committers;
 
     /** Tasks that are lost, and whose worker has not heard of it yet. */
     private final List<SimulatedTask> zombies = new ArrayList<>();
@@ -60,15 +62,12 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
         this.brokers = brokers;
         this.defect = defect;
         this.directory = directory;
-        var writer = new WriterOptions(
-                "app-" + number + "-committer-",
-                Duration.ofMillis(SimulatedBrokers.TRANSACTION_TIMEOUT_MS),
-                Duration.ofMillis(500));
+        var settings = new CommitterSettings("app", "instance" + number, Duration.ofMillis(SimulatedBrokers.TRANSACTION_TIMEOUT_MS), Duration.ofMillis(500), WriterLoad.UNKNOWN, 1 << 20, directory, ERRORS);
         @SuppressWarnings("unchecked") // the parameter of committedOffsets
         LogTopics topics = SimulatedTask.stub(
                 LogTopics.class, "committedOffsets", args -> brokers.stableOffsets((List<TopicPartition>) args[1]));
         this.committers = new Committers(new CommitterResources(
-                this, topics, this, new CommitterSettings(writer, task -> "app-" + task, 1 << 20, directory, ERRORS), brokers));
+                this, topics, this, settings, brokers));
     }
 
     private static TransactionErrorResponse neverGivingUp(TransactionErrorContext context) {
@@ -166,7 +165,14 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
     }
 
     @Override
-    public void fence(Set<String> transactionalIds, Duration transactionTimeout) {}
+    public void fence(Set<String> transactionalIds, Duration transactionTimeout) {
+        transactionalIds.forEach(brokers::fence);
+    }
+
+    @Override
+    public Set<String> instanceIds(String groupId) {
+        return brokers.members.stream().map(member -> member.split("/", -1)[0]).collect(Collectors.toSet());
+    }
 
     @Override
     public String groupId() {
